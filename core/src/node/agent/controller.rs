@@ -53,8 +53,8 @@ pub(super) struct Controller {
     is_on_network: bool,
     /// When the engine has its networks, once it has begun to join them.
     pub(super) networks_at: Option<SimTime>,
-    /// Whether the task is rejected at `networks_at`, for [`EngineBug::QuickReturnWaits`].
-    pub(super) is_join_cancelled: bool,
+    /// The error with which the task is rejected at `networks_at`, if the join fails.
+    pub(super) join_error: Option<&'static str>,
     /// Whether the container shares the network of its machine.
     is_host_network: bool,
     /// Why the container cannot be on all of the task's networks, if it cannot.
@@ -145,7 +145,7 @@ impl Controller {
             owner: TaskOwner::of(context, task),
             is_on_network: task.is_on_network(),
             networks_at: None,
-            is_join_cancelled: false,
+            join_error: None,
             is_host_network: host_network_check.unwrap_or(false),
             network_conflict: host_network_check.err(),
             machine,

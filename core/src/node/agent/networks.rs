@@ -61,7 +61,9 @@ impl Controller {
         let mut networks_at = context.now;
         if let Some(bug) = self.race_gossip_sync(context) {
             networks_at = context.now + SYNC_TIMEOUT_NS;
-            self.is_join_cancelled = bug == EngineBug::QuickReturnWaits;
+            if bug == EngineBug::QuickReturnWaits {
+                self.join_error = Some("Canceled: context canceled");
+            }
             context.incidents.note_bug_delay(bug, networks_at);
         }
         self.networks_at = Some(networks_at);

@@ -215,8 +215,7 @@ impl TaskManager {
                 let err = "node is missing network attachments, ip addresses may be exhausted";
                 self.fail(context, TaskState::Rejected, err.to_owned(), reports);
             }
-            Some(TaskOperation::AwaitNetworks) if self.controller.is_join_cancelled => {
-                let err = "Canceled: context canceled";
+            Some(TaskOperation::AwaitNetworks) if let Some(err) = self.controller.join_error => {
                 self.fail(context, TaskState::Rejected, err.to_owned(), reports);
             }
             Some(TaskOperation::AwaitAddress | TaskOperation::AwaitNetworks) => {
