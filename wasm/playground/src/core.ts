@@ -96,7 +96,7 @@ export interface BoardAnswer {
   headline: number[];
   /** The symbol that the report prints in front of the answer: `✓`, `!` or `✗`. */
   mark: string;
-  /** The sentences of the answer, without their full stops. */
+  /** The sentences of the answer, with rounded times and counts, and without their full stops. */
   sentences: Message[];
   /** The indexes of the variants. */
   variants: number[];
@@ -3668,9 +3668,6 @@ export interface MessageArgs {
   /** Requests no longer fail.
    * @example all requests are answered again */
   "narration.requests_recovered": Record<never, never>;
-  /** A step has run a command that no other sentence is about.
-   * @example {command} was run */
-  "narration.typed": { command: string };
   /** The swarm has no services apart from jobs.
    * @example the swarm has {count} {count?node|nodes} and no long-running service */
   "narration.no_service": { count: number };
@@ -3731,6 +3728,108 @@ export interface MessageArgs {
   /** No run has a harm.
    * @example Nothing goes wrong */
   "answer.nothing_wrong": Record<never, never>;
+  /** A sentence whose counts are rounded.
+   * @example About {sentence} */
+  "answer.about": { sentence: Message };
+  /** What happens in all runs, although the answer had no room for it.
+   * @example In every run: {sentences} */
+  "answer.in_every_run": { sentences: Message };
+  /** Another ending.
+   * @example In {count} of {runs} runs: {sentences} */
+  "answer.in_some_runs": { sentences: Message; count: number; runs: number };
+  /** What happens in all runs that meet the condition of an answer, which had no room for it.
+   * @example Also in those runs: {sentences} */
+  "answer.in_those_runs": { sentences: Message };
+  /** Another ending of the runs that meet the condition of an answer.
+   * @example In {count} of those {runs} runs: {sentences} */
+  "answer.in_some_of_those_runs": { sentences: Message; count: number; runs: number };
+  /** The start for which an answer holds, with the number of runs that have it.
+   * @example That is if {condition}, as in {count} of {runs} runs */
+  "answer.that_is_if": { condition: Message; count: number; runs: number };
+  /** The start for which an answer holds, apart from its harms that every placement has.
+   * @example The rest holds if {condition}, as in {count} of {runs} runs */
+  "answer.rest_holds_if": { condition: Message; count: number; runs: number };
+  /** A harm that does not depend on the condition of its answer.
+   * @example {sentence} with any placement */
+  "answer.with_any_placement": { sentence: Message };
+  /** Two clauses of a condition.
+   * @example {first}, and {second} */
+  "answer.and_also": { first: Message; second: Message };
+  /** The last two things of a list.
+   * @example {first} and {second} */
+  "answer.and": { first: Message; second: Message };
+  /** The nodes that an event strikes, among which chance decides.
+   * @example the affected {count?node|nodes} */
+  "answer.affected_nodes": { count: number };
+  /** The nodes that one of several events strikes, among which chance decides.
+   * @example the {count?node|nodes} affected at {at_ns} */
+  "answer.nodes_affected_at": { count: number; at_ns: number };
+  /** The tasks of nodes before the first event.
+   * @example {nodes} {count?has|have} {tasks} */
+  "answer.nodes_have": { nodes: Message; count: number; tasks: Message };
+  /** The services that have no task on nodes before the first event.
+   * @example {nodes} {count?does|do} not have {services} */
+  "answer.nodes_lack": { nodes: Message; count: number; services: Message };
+  /** What nodes have, and the services that they lack.
+   * @example {clause}, but not {services} */
+  "answer.but_not": { clause: Message; services: Message };
+  /** All the tasks of nodes.
+   * @example only {tasks} */
+  "answer.only": { tasks: Message };
+  /** Nodes are empty.
+   * @example no task */
+  "answer.no_task": Record<never, never>;
+  /** Nodes are not empty.
+   * @example a task */
+  "answer.a_task": Record<never, never>;
+  /** Nodes have at least one task of a service.
+   * @example a task of {service} */
+  "answer.a_task_of": { service: string };
+  /** An event strikes no manager.
+   * @example {nodes} {count?is a worker|are workers} */
+  "answer.nodes_are_workers": { nodes: Message; count: number };
+  /** An event strikes a manager, but not the leader.
+   * @example {nodes} {count?is|include} a manager, but not the leader */
+  "answer.nodes_do_not_lead": { nodes: Message; count: number };
+  /** An event strikes the leader.
+   * @example {nodes} {count?is|include} the leader */
+  "answer.nodes_lead": { nodes: Message; count: number };
+  /** The harms of the runs that do not meet the condition of an answer.
+   * @example In {count} {count?run|runs} with another placement, {harms} */
+  "answer.with_other_placements": { harms: Message; count: number };
+  /** Two or more possible harms.
+   * @example {first}; {rest} */
+  "answer.harms": { first: Message; rest: Message };
+  /** Services lose their data in some runs, or leave it behind.
+   * @example the data of {services} can be lost or left behind */
+  "answer.can_lose_data": { services: Message };
+  /** Services do not come back in some runs.
+   * @example {services} can stay down */
+  "answer.can_stay_down": { services: Message };
+  /** The managers lose their majority in some runs.
+   * @example the quorum can be lost */
+  "answer.can_lose_quorum": Record<never, never>;
+  /** Services have an outage in some runs.
+   * @example {services} can be down for a while */
+  "answer.can_be_down": { services: Message };
+  /** Services end with too few tasks in some runs.
+   * @example {services} can end with too few replicas */
+  "answer.can_lack_replicas": { services: Message };
+  /** An update is stuck, paused or rolled back in some runs.
+   * @example the update of {services} can fail to complete */
+  "answer.update_can_fail": { services: Message };
+  /** A replica has two containers in some runs.
+   * @example {services} can run twice */
+  "answer.can_run_twice": { services: Message };
+  /** A command fails or hangs in some runs.
+   * @example a command can fail */
+  "answer.command_can_fail": Record<never, never>;
+  /** More than a few requests fail in some runs.
+   * @example many requests can fail */
+  "answer.requests_can_fail": Record<never, never>;
+  /** Some runs have a harm of another kind.
+   * @example something else can go wrong */
+  "answer.can_go_wrong": Record<never, never>;
   /** Several services, of all of which a sentence is true.
    * @example {names} and {last} */
   "answer.each_of": { names: string[]; last: string };
@@ -3740,6 +3839,9 @@ export interface MessageArgs {
   /** Services are never down.
    * @example {services} {count?stays|stay} up */
   "answer.stay_up": { services: Message; count: number };
+  /** No service is ever down, and they are too many to name.
+   * @example All {count} services stay up */
+  "answer.every_service_stays_up": { count: number };
   /** Services are down at the end, and do not come back.
    * @example {services} {count?stays|stay} down */
   "answer.stay_down": { services: Message; count: number };
@@ -3842,6 +3944,9 @@ export interface MessageArgs {
   /** The leader at the end.
    * @example {node} leads at the end */
   "answer.leads": { node: Message };
+  /** The runs end with different leaders.
+   * @example Chance decides which manager leads at the end */
+  "answer.leader_by_chance": Record<never, never>;
   /** The managers at the end.
    * @example The {count?manager at the end is|managers at the end are} {nodes} */
   "answer.managers_are": { nodes: Message; count: number };
@@ -3890,6 +3995,9 @@ export interface MessageArgs {
   /** A topic of `measure` has no fact in any run.
    * @example The runs have nothing on `{topic}` */
   "answer.nothing_measured": { topic: string };
+  /** A topic of `measure` has a fact only in other runs than the shown one.
+   * @example Only other runs have something on `{topic}` */
+  "answer.nothing_measured_here": { topic: string };
   /** An answer has no room for all harms.
    * @example The full report has further outages or losses of data */
   "answer.more_harm": Record<never, never>;
@@ -3998,9 +4106,6 @@ export interface MessageArgs {
   /** Tasks have successors, and their containers still run.
    * @example {tasks} {most?keeps|keep} running, but {most?is|are} also replaced */
   "answer.are_duplicated": { tasks: Message; most: number };
-  /** Tasks got successors during a partition, which has ended.
-   * @example {tasks} {most?keeps|keep} running until the partition ends, but {most?is|are} replaced */
-  "answer.run_while_cut_off": { tasks: Message; most: number };
   /** Tasks got successors while their nodes were out of reach, and have stopped since.
    * @example {tasks} {most?keeps|keep} running for a while, but {most?is|are} replaced */
   "answer.run_while_out_of_reach": { tasks: Message; most: number };
@@ -4025,6 +4130,9 @@ export interface MessageArgs {
   /** Tasks fail or are shut down, and have no successors.
    * @example {tasks} {most?is|are} given up, and not replaced */
   "answer.are_not_replaced": { tasks: Message; most: number };
+  /** Tasks of a global service end because their nodes are no longer available.
+   * @example {tasks} {most?is|are} not replaced, since a global service has just one task on each available node */
+  "answer.go_with_nodes": { tasks: Message; most: number };
   /** A service is scaled down or removed.
    * @example {tasks} {most?is|are} removed */
   "answer.are_removed": { tasks: Message; most: number };
@@ -4643,6 +4751,342 @@ export interface MessageArgs {
   /** No mount holds the data.
    * @example lost */
   "service_table.data_lost": Record<never, never>;
+  /** A node that a step names by its role.
+   * @example the leader */
+  "timetable.the_leader": Record<never, never>;
+  /** A node that a step names by a task.
+   * @example the node of {task} */
+  "timetable.node_of": { task: string };
+  /** The nodes that a step names by a service.
+   * @example every node of {service} */
+  "timetable.nodes_of": { service: string };
+  /** A step names the managers.
+   * @example all managers */
+  "timetable.all_managers": Record<never, never>;
+  /** A step names the workers.
+   * @example all workers */
+  "timetable.all_workers": Record<never, never>;
+  /** A step names nodes by a label or a constraint.
+   * @example the nodes with {condition} */
+  "timetable.nodes_with": { condition: string };
+  /** A step drains nodes. `count` is 1 for the singular, here and below.
+   * @example {nodes} {count?is|are} drained */
+  "timetable.drained": { nodes: Message; count: number };
+  /** A step makes nodes active.
+   * @example {nodes} {count?is|are} active again */
+  "timetable.activated": { nodes: Message; count: number };
+  /** Machines begin an orderly shutdown.
+   * @example {nodes} {count?shuts|shut} down */
+  "timetable.shut_down": { nodes: Message; count: number };
+  /** Machines have finished their shutdown.
+   * @example {nodes} {count?is|are} off */
+  "timetable.off": { nodes: Message; count: number };
+  /** Machines crash.
+   * @example {nodes} {count?loses|lose} power */
+  "timetable.lose_power": { nodes: Message; count: number };
+  /** Machines or their engines are started again.
+   * @example {nodes} {count?comes|come} back */
+  "timetable.come_back": { nodes: Message; count: number };
+  /** Machines become nodes.
+   * @example {nodes} {count?joins|join} the swarm */
+  "timetable.join": { nodes: Message; count: number };
+  /** Machines are wiped.
+   * @example {nodes} {count?loses its disk|lose their disks} */
+  "timetable.lose_disks": { nodes: Message; count: number };
+  /** Engines shut down.
+   * @example the {count?engine|engines} of {nodes} {count?stops|stop} */
+  "timetable.engines_stop": { nodes: Message; count: number };
+  /** An engine is killed.
+   * @example the engine of {nodes} is killed */
+  "timetable.engine_killed": { nodes: Message };
+  /** An engine is frozen.
+   * @example the engine of {nodes} hangs */
+  "timetable.engine_hangs": { nodes: Message };
+  /** Only the parts of an engine that belong to the swarm hang.
+   * @example the agent of {nodes} hangs */
+  "timetable.agent_hangs": { nodes: Message };
+  /** A frozen engine resumes.
+   * @example the engine of {nodes} continues */
+  "timetable.engine_continues": { nodes: Message };
+  /** A step kills the process of a task.
+   * @example {task} is killed */
+  "timetable.killed": { task: string };
+  /** A step lets the health check of a task fail.
+   * @example {task} becomes unhealthy */
+  "timetable.falls_ill": { task: string };
+  /** A partition begins.
+   * @example a partition cuts off {nodes} */
+  "timetable.cut_off": { nodes: Message };
+  /** A partition in one direction begins.
+   * @example the messages of {nodes} stop arriving */
+  "timetable.muted": { nodes: Message };
+  /** The data path of nodes is blocked.
+   * @example the overlay traffic of {nodes} is blocked */
+  "timetable.overlay_blocked": { nodes: Message };
+  /** The gossip of nodes is blocked.
+   * @example the gossip of {nodes} is blocked */
+  "timetable.gossip_blocked": { nodes: Message };
+  /** A link gets another latency.
+   * @example the latency between {nodes} becomes {latency_ns} */
+  "timetable.slow": { nodes: Message; latency_ns: number };
+  /** A link gets its usual latency.
+   * @example the latency between {nodes} becomes normal */
+  "timetable.fast": { nodes: Message };
+  /** All faults of the network end.
+   * @example the network is repaired */
+  "timetable.healed": Record<never, never>;
+  /** A tag of a registry moves.
+   * @example a new build of {image} is pushed */
+  "timetable.pushed": { image: string };
+  /** A service is declared to call others.
+   * @example {service} begins to call {upstreams} */
+  "timetable.calls": { service: string; upstreams: string };
+  /** A waiting command is interrupted.
+   * @example Ctrl-C is pressed on {nodes} */
+  "timetable.interrupted": { nodes: Message };
+  /** Machines reboot.
+   * @example {nodes} {count?reboots|reboot} */
+  "timetable.reboot": { nodes: Message; count: number };
+  /** A command is typed on the first machine.
+   * @example {command} runs */
+  "timetable.runs": { command: string };
+  /** A command is typed on other machines.
+   * @example {nodes} {count?runs|run} {command} */
+  "timetable.run_on": { nodes: Message; count: number; command: string };
+  /** A command ends with an error.
+   * @example {step}, and fails */
+  "timetable.and_fails": { step: Message };
+  /** All registries stop.
+   * @example the registry goes away */
+  "timetable.registries_away": Record<never, never>;
+  /** All registries start again.
+   * @example the registry is back */
+  "timetable.registries_back": Record<never, never>;
+  /** One registry stops.
+   * @example the registry {host} goes away */
+  "timetable.registry_away": { host: string };
+  /** One registry starts again.
+   * @example the registry {host} is back */
+  "timetable.registry_back": { host: string };
+  /** A failure or a repair has nothing to act on.
+   * @example a step changes nothing: {why} */
+  "timetable.idle_step": { why: Message };
+  /** All managers are lost.
+   * @example the quorum is lost: no manager is left */
+  "timetable.no_manager_left": Record<never, never>;
+  /** Too few managers can agree.
+   * @example the quorum is lost: it needs {needed} of {total} managers, and has {left} */
+  "timetable.quorum_lost": { needed: number; total: number; left: number };
+  /** Enough managers are back.
+   * @example the quorum is back, but there is no leader yet */
+  "timetable.quorum_back": Record<never, never>;
+  /** No leader can write any longer.
+   * @example the swarm has no leader */
+  "timetable.leader_lost": Record<never, never>;
+  /** Managers win elections.
+   * @example {nodes} {count?becomes the leader|lead in turn} */
+  "timetable.lead": { nodes: Message; count: number };
+  /** The heartbeat timeout of nodes is over.
+   * @example {nodes} {count?is|are} marked as down */
+  "timetable.marked_down": { nodes: Message; count: number };
+  /** Nodes to which nothing has happened are marked as down.
+   * @example {nodes} {count?reaches|reach} no manager in time, and {count?is|are} marked as down */
+  "timetable.miss_heartbeats": { nodes: Message; count: number };
+  /** Nodes that were down have a session again.
+   * @example {nodes} {count?is|are} Ready again */
+  "timetable.ready_again": { nodes: Message; count: number };
+  /** Machines have rebooted by themselves.
+   * @example {nodes} {count?is|are} up again */
+  "timetable.booted": { nodes: Message; count: number };
+  /** Managers wait for `docker swarm unlock`.
+   * @example {nodes} {count?is|are} locked */
+  "timetable.locked": { nodes: Message; count: number };
+  /** Nodes were away for too long.
+   * @example {nodes} {count?has an expired certificate|have expired certificates} */
+  "timetable.expired": { nodes: Message; count: number };
+  /** Nodes reach none of the managers that they know.
+   * @example {nodes} {count?finds|find} no manager */
+  "timetable.stranded": { nodes: Message; count: number };
+  /** The tasks of services have a new spec.
+   * @example the update of {services} begins */
+  "timetable.update_begins": { services: Message };
+  /** An update stops after a failure.
+   * @example Swarm pauses the update of {services} */
+  "timetable.update_paused": { services: Message };
+  /** An update has replaced all tasks.
+   * @example the update of {services} is complete */
+  "timetable.update_complete": { services: Message };
+  /** A failed update is undone.
+   * @example Swarm rolls {services} back */
+  "timetable.rollback_begins": { services: Message };
+  /** A rollback stops after a failure.
+   * @example Swarm pauses the rollback of {services} */
+  "timetable.rollback_paused": { services: Message };
+  /** A rollback has replaced all tasks.
+   * @example the rollback of {services} is complete */
+  "timetable.rollback_complete": { services: Message };
+  /** The first request that fails is sent.
+   * @example requests begin to fail */
+  "timetable.requests_fail": Record<never, never>;
+  /** Containers that no task manages.
+   * @example the plain {count?container|containers} {names} */
+  "timetable.plain": { names: Message; count: number };
+  /** The scheduler finds no node, and gives this error.
+   * @example {tasks} {count?is|are} pending: {error} */
+  "timetable.pending": { tasks: Message; count: number; error: string };
+  /** Processes start.
+   * @example {tasks} {count?starts|start} */
+  "timetable.start": { tasks: Message; count: number };
+  /** A start, with the image of a service that has had several.
+   * @example {start} with {image} */
+  "timetable.with_image": { start: Message; image: string };
+  /** A task or its start, with its machine.
+   * @example {what} on {host} */
+  "timetable.on_host": { what: Message; host: string };
+  /** A start that has waited for the restart delay.
+   * @example {start}, after the restart delay */
+  "timetable.after_delay": { start: Message };
+  /** A start of a process that listens on a port that nothing leads to.
+   * @example {start}, but nothing listens on the target port */
+  "timetable.on_wrong_port": { start: Message };
+  /** Tasks become healthy.
+   * @example {tasks} {count?passes its health check|pass their health checks} */
+  "timetable.pass_checks": { tasks: Message; count: number };
+  /** Processes finish their warm-up.
+   * @example {tasks} {count?begins|begin} to listen */
+  "timetable.listen": { tasks: Message; count: number };
+  /** Clients can connect again.
+   * @example {tasks} {count?serves|serve} */
+  "timetable.serve": { tasks: Message; count: number };
+  /** Tasks leave the load balancers before they stop.
+   * @example {tasks} {count?is|are} told to stop */
+  "timetable.told_to_stop": { tasks: Message; count: number };
+  /** The health checks of tasks fail.
+   * @example {tasks} {count?is|are} unhealthy */
+  "timetable.unhealthy": { tasks: Message; count: number };
+  /** Containers are paused.
+   * @example {tasks} {count?is|are} paused */
+  "timetable.paused": { tasks: Message; count: number };
+  /** Clients no longer reach running tasks.
+   * @example {tasks} {count?runs|run} on, out of reach */
+  "timetable.out_of_reach": { tasks: Message; count: number };
+  /** Processes end after a signal.
+   * @example {tasks} {count?stops|stop} */
+  "timetable.stop": { tasks: Message; count: number };
+  /** Unhealthy tasks are stopped.
+   * @example {tasks} {count?fails its health check, and is|fail their health checks, and are} stopped */
+  "timetable.stop_as_unhealthy": { tasks: Message; count: number };
+  /** The managers no longer want tasks on their nodes.
+   * @example {tasks} {count?stops, since its node no longer suits it|stop, since their nodes no longer suit them} */
+  "timetable.evicted": { tasks: Message; count: number };
+  /** Processes end, and the managers do not hear how.
+   * @example {tasks} {count?exits|exit} */
+  "timetable.exit": { tasks: Message; count: number };
+  /** Processes end without an error.
+   * @example {tasks} {count?exits|exit} with 0 */
+  "timetable.exit_with_zero": { tasks: Message; count: number };
+  /** Processes end with Docker's error.
+   * @example {tasks} {count?fails|fail}: "{error}" */
+  "timetable.fail": { tasks: Message; count: number; error: string };
+  /** Nodes reject tasks with Docker's error.
+   * @example {tasks} cannot start: "{error}" */
+  "timetable.rejected": { tasks: Message; error: string };
+  /** An event with the reason that Docker's error or a count leaves out.
+   * @example {event} ({reason}) */
+  "timetable.with_reason": { event: Message; reason: Message };
+  /** The replacement of a task ends like it.
+   * @example {end}; the same for 1 replacement */
+  "timetable.repeated_once": { end: Message };
+  /** The replacements of a task end like it.
+   * @example {end}; the same for {count} replacements, about every {period_ns} */
+  "timetable.repeated": { end: Message; count: number; period_ns: number };
+  /** The rows before repeat for other tasks.
+   * @example the same for {tasks} */
+  "timetable.same": { tasks: Message };
+  /** The rows on one task repeat for others.
+   * @example the same for {tasks} as for {model} */
+  "timetable.same_as": { tasks: Message; model: string };
+  /** Rows on tasks are left out.
+   * @example more happens to {tasks} */
+  "timetable.more": { tasks: Message };
+  /** Rows on tasks are left out, and the last start among them has this image.
+   * @example more happens to {tasks}; a task starts with {image} */
+  "timetable.more_with_image": { tasks: Message; image: string };
+  /** The rest of a long timetable is left out.
+   * @example … (cut: {count} more rows) */
+  "timetable.cut": { count: number };
+  /** The log of a run is full.
+   * @example not known, because the run has too many events */
+  "timetable.end_unknown": Record<never, never>;
+  /** The clauses of the last row.
+   * @example {first}; {rest} */
+  "timetable.clauses": { first: Message; rest: Message };
+  /** The managers no longer want tasks whose containers run, and whose replacements do not.
+   * @example {tasks} {count?is|are} given up, but still running */
+  "timetable.still_running": { tasks: Message; count: number };
+  /** Slots end without a task.
+   * @example {tasks} {count?is|are} not replaced */
+  "timetable.not_replaced": { tasks: Message; count: number };
+  /** Scaling down has taken tasks that had no container.
+   * @example {tasks} {count?is|are} removed */
+  "timetable.removed": { tasks: Message; count: number };
+  /** Slots are in a restart loop.
+   * @example {tasks} {count?is|are} restarted again and again */
+  "timetable.looping": { tasks: Message; count: number };
+  /** Slots end with two containers.
+   * @example {tasks} {count?is|are} running twice */
+  "timetable.running_twice": { tasks: Message; count: number };
+  /** Tasks never reach the scheduler.
+   * @example {tasks} {count?is|are} still in the state New */
+  "timetable.still_new": { tasks: Message; count: number };
+  /** Containers are paused at the end.
+   * @example {tasks} {count?is|are} still paused */
+  "timetable.still_paused": { tasks: Message; count: number };
+  /** Tasks have no node at the end.
+   * @example {tasks} {count?is|are} still pending */
+  "timetable.still_pending": { tasks: Message; count: number };
+  /** Updates never end.
+   * @example the {count?update|updates} of {services} {count?is|are} stuck */
+  "timetable.stuck": { services: Message; count: number };
+  /** The events have not affected these tasks.
+   * @example {tasks} {count?is|are} untouched */
+  "timetable.untouched": { tasks: Message; count: number };
+  /** The events have not affected more tasks than a sentence can name.
+   * @example {count} tasks are untouched */
+  "timetable.many_untouched": { count: number };
+  /** The images that really run at the end.
+   * @example the running tasks of {service} have {images} */
+  "timetable.running_images": { service: string; images: Message };
+  /** Nodes were lost, but never had the status `Down`.
+   * @example {nodes} {count?is|are} back without having been marked as down */
+  "timetable.back_unnoticed": { nodes: Message; count: number };
+  /** Nodes could run their former tasks again.
+   * @example {nodes} {count?is|are} back, without tasks */
+  "timetable.back_empty": { nodes: Message; count: number };
+  /** Nodes have the status `Down` at the end.
+   * @example {nodes} {count?is|are} listed as Down */
+  "timetable.listed_down": { nodes: Message; count: number };
+  /** Nodes were removed from the swarm.
+   * @example {nodes} {count?is|are} no longer listed */
+  "timetable.unlisted": { nodes: Message; count: number };
+  /** Nodes are lost, and not marked as down.
+   * @example {nodes} {count?is|are} unreachable */
+  "timetable.unreachable": { nodes: Message; count: number };
+  /** A local volume with its machine.
+   * @example the volume {volume} on {node} */
+  "timetable.volume": { volume: string; node: string };
+  /** Volumes have outlasted their services.
+   * @example {volumes} {count?is|are} still there */
+  "timetable.still_there": { volumes: Message; count: number };
+  /** The failed requests of the whole run.
+   * @example {failed} of {sent} requests failed */
+  "timetable.requests_failed": { failed: number; sent: number };
+  /** The last of more things than a sentence can name.
+   * @example {count} more */
+  "timetable.others": { count: number };
+  /** Two things in a longer list.
+   * @example {first}, {rest} */
+  "timetable.comma": { first: Message; rest: Message };
   /** A sentence that is true of runs which no earlier sentence has counted.
    * @deprecated Only results of earlier versions have it. */
   "answer.in_other_runs": { sentence: Message; count: number };
@@ -4676,6 +5120,9 @@ export interface MessageArgs {
   /** Tasks are neither restarted nor moved.
    * @deprecated Only results of earlier versions have it. */
   "answer.are_kept": { tasks: Message; most: number };
+  /** Tasks got successors during a partition, which has ended.
+   * @deprecated Only results of earlier versions have it. */
+  "answer.run_while_cut_off": { tasks: Message; most: number };
   /** Slots are in a restart loop.
    * @deprecated Only results of earlier versions have it. */
   "answer.fail_in_loop": { tasks: Message; most: number };
@@ -4736,6 +5183,9 @@ export interface MessageArgs {
   /** No more is known of a difference.
    * @deprecated Only results of earlier versions have it. */
   "experiment.follows_from": { changes: string[] };
+  /** A step has run a command that no other sentence is about.
+   * @deprecated Only results of earlier versions have it. */
+  "narration.typed": { command: string };
 }
 
 /** Something to tell a user: in English, and as data for other languages. */
@@ -4810,12 +5260,48 @@ type LaterMessageCode =
   | "narration.requests_fail"
   | "narration.requests_fail_for"
   | "narration.requests_recovered"
-  | "narration.typed"
+  | "answer.about"
+  | "answer.in_every_run"
+  | "answer.in_some_runs"
+  | "answer.in_those_runs"
+  | "answer.in_some_of_those_runs"
+  | "answer.that_is_if"
+  | "answer.rest_holds_if"
+  | "answer.with_any_placement"
+  | "answer.and_also"
+  | "answer.and"
+  | "answer.affected_nodes"
+  | "answer.nodes_affected_at"
+  | "answer.nodes_have"
+  | "answer.nodes_lack"
+  | "answer.but_not"
+  | "answer.only"
+  | "answer.no_task"
+  | "answer.a_task"
+  | "answer.a_task_of"
+  | "answer.nodes_are_workers"
+  | "answer.nodes_do_not_lead"
+  | "answer.nodes_lead"
+  | "answer.with_other_placements"
+  | "answer.harms"
+  | "answer.can_lose_data"
+  | "answer.can_stay_down"
+  | "answer.can_lose_quorum"
+  | "answer.can_be_down"
+  | "answer.can_lack_replicas"
+  | "answer.update_can_fail"
+  | "answer.can_run_twice"
+  | "answer.command_can_fail"
+  | "answer.requests_can_fail"
+  | "answer.can_go_wrong"
+  | "answer.every_service_stays_up"
   | "answer.rollback_does"
+  | "answer.leader_by_chance"
   | "answer.outage_without_requests"
   | "answer.also_at_end"
   | "answer.or_much_the_same"
   | "answer.nothing_measured"
+  | "answer.nothing_measured_here"
   | "answer.more_harm"
   | "answer.some_container_is"
   | "answer.command_succeeds"
@@ -4852,7 +5338,6 @@ type LaterMessageCode =
   | "answer.stop_unnoticed"
   | "answer.are_replaced"
   | "answer.are_duplicated"
-  | "answer.run_while_cut_off"
   | "answer.run_while_out_of_reach"
   | "answer.but_still_run"
   | "answer.fail_from_start"
@@ -4861,6 +5346,7 @@ type LaterMessageCode =
   | "answer.complete_in_loop"
   | "answer.complete_once"
   | "answer.are_not_replaced"
+  | "answer.go_with_nodes"
   | "answer.are_removed"
   | "answer.are_added"
   | "answer.come_and_go"
@@ -5052,13 +5538,127 @@ type LaterMessageCode =
   | "service_table.data_may_be_lost"
   | "service_table.data_left_behind"
   | "service_table.data_lost"
+  | "timetable.the_leader"
+  | "timetable.node_of"
+  | "timetable.nodes_of"
+  | "timetable.all_managers"
+  | "timetable.all_workers"
+  | "timetable.nodes_with"
+  | "timetable.drained"
+  | "timetable.activated"
+  | "timetable.shut_down"
+  | "timetable.off"
+  | "timetable.lose_power"
+  | "timetable.come_back"
+  | "timetable.join"
+  | "timetable.lose_disks"
+  | "timetable.engines_stop"
+  | "timetable.engine_killed"
+  | "timetable.engine_hangs"
+  | "timetable.agent_hangs"
+  | "timetable.engine_continues"
+  | "timetable.killed"
+  | "timetable.falls_ill"
+  | "timetable.cut_off"
+  | "timetable.muted"
+  | "timetable.overlay_blocked"
+  | "timetable.gossip_blocked"
+  | "timetable.slow"
+  | "timetable.fast"
+  | "timetable.healed"
+  | "timetable.pushed"
+  | "timetable.calls"
+  | "timetable.interrupted"
+  | "timetable.reboot"
+  | "timetable.runs"
+  | "timetable.run_on"
+  | "timetable.and_fails"
+  | "timetable.registries_away"
+  | "timetable.registries_back"
+  | "timetable.registry_away"
+  | "timetable.registry_back"
+  | "timetable.idle_step"
+  | "timetable.no_manager_left"
+  | "timetable.quorum_lost"
+  | "timetable.quorum_back"
+  | "timetable.leader_lost"
+  | "timetable.lead"
+  | "timetable.marked_down"
+  | "timetable.miss_heartbeats"
+  | "timetable.ready_again"
+  | "timetable.booted"
+  | "timetable.locked"
+  | "timetable.expired"
+  | "timetable.stranded"
+  | "timetable.update_begins"
+  | "timetable.update_paused"
+  | "timetable.update_complete"
+  | "timetable.rollback_begins"
+  | "timetable.rollback_paused"
+  | "timetable.rollback_complete"
+  | "timetable.requests_fail"
+  | "timetable.plain"
+  | "timetable.pending"
+  | "timetable.start"
+  | "timetable.with_image"
+  | "timetable.on_host"
+  | "timetable.after_delay"
+  | "timetable.on_wrong_port"
+  | "timetable.pass_checks"
+  | "timetable.listen"
+  | "timetable.serve"
+  | "timetable.told_to_stop"
+  | "timetable.unhealthy"
+  | "timetable.paused"
+  | "timetable.out_of_reach"
+  | "timetable.stop"
+  | "timetable.stop_as_unhealthy"
+  | "timetable.evicted"
+  | "timetable.exit"
+  | "timetable.exit_with_zero"
+  | "timetable.fail"
+  | "timetable.rejected"
+  | "timetable.with_reason"
+  | "timetable.repeated_once"
+  | "timetable.repeated"
+  | "timetable.same"
+  | "timetable.same_as"
+  | "timetable.more"
+  | "timetable.more_with_image"
+  | "timetable.cut"
+  | "timetable.end_unknown"
+  | "timetable.clauses"
+  | "timetable.still_running"
+  | "timetable.not_replaced"
+  | "timetable.removed"
+  | "timetable.looping"
+  | "timetable.running_twice"
+  | "timetable.still_new"
+  | "timetable.still_paused"
+  | "timetable.still_pending"
+  | "timetable.stuck"
+  | "timetable.untouched"
+  | "timetable.many_untouched"
+  | "timetable.running_images"
+  | "timetable.back_unnoticed"
+  | "timetable.back_empty"
+  | "timetable.listed_down"
+  | "timetable.unlisted"
+  | "timetable.unreachable"
+  | "timetable.volume"
+  | "timetable.still_there"
+  | "timetable.requests_failed"
+  | "timetable.others"
+  | "timetable.comma"
   | "answer.too_long_to_follow"
   | "answer.requests_keep_failing"
   | "answer.other_tasks"
   | "answer.on_workers"
   | "answer.on_managers"
   | "answer.are_kept"
-  | "answer.fail_in_loop";
+  | "answer.run_while_cut_off"
+  | "answer.fail_in_loop"
+  | "narration.typed";
 
 /** The codes that only earlier versions write. Programs and stored results may still have them. */
 export type RetiredMessageCode =
@@ -5073,6 +5673,7 @@ export type RetiredMessageCode =
   | "answer.on_workers"
   | "answer.on_managers"
   | "answer.are_kept"
+  | "answer.run_while_cut_off"
   | "answer.fail_in_loop"
   | "experiment.all_run"
   | "experiment.on_nodes"
@@ -5092,7 +5693,8 @@ export type RetiredMessageCode =
   | "experiment.eligible"
   | "experiment.failed_to_start"
   | "experiment.node_is_paused"
-  | "experiment.follows_from";
+  | "experiment.follows_from"
+  | "narration.typed";
 
 /** What the playground says and draws about a run. */
 export interface Narration {
@@ -6106,6 +6708,8 @@ export interface StopComment {
 export interface StopEvent {
   /** The event, as a short clause. */
   message: Message;
+  /** What the managers have done in it, if the pictures can show more than a change of state. */
+  scene: StopScene | null;
   /** The indexes of the variants. */
   variants: number[];
 }
@@ -6264,6 +6868,8 @@ export interface TimetableRow {
   at_ns: SimTime;
   /** What sort of row this is. */
   kind: TimetableRowKind;
+  /** The same for other languages, without stars and prompts. Absent for a note, and for a row without a text. */
+  message: Message | null;
   /** The machines that have changed since the row before, by hostname. The rows `before` and `end` have all that could run a task. */
   nodes: Record<string, TimetableCell>;
   /** The services whose counts have changed since the row before, by name. The rows `before` and `end` have all. */
@@ -6421,7 +7027,7 @@ export interface Verdict {
   certainty: Certainty | null;
   /** The questions that remain open, for example because the run hit a limit or the search was only a sample. */
   cut_short: string[];
-  /** The simulated bugs of Docker that have changed a single run. */
+  /** The simulated bugs of Docker that have changed a plain run, or any run of an experiment. */
   deciding_bugs: DecidingBug[] | null;
   /** The known bugs of engines that concern an imported cluster. Only `check` lists them. */
   engine_bugs: BugExposure[] | null;
