@@ -167,4 +167,13 @@ impl Search {
         let fault = finding.ways.get(way)?.worst.faults.first()?;
         Some(fault.at_ns.as_nanos())
     }
+
+    /// A run in which the same `way` broke the `promise` after all services had settled: the JSON of
+    /// its scenario and the time of its first fault, or `null`.
+    #[wasm_bindgen(js_name = settledRun)]
+    pub fn settled_run(&self, promise: usize, way: usize) -> String {
+        let findings = self.findings.as_ref();
+        let run = findings.and_then(|it| it.kept_when_settled(promise, way));
+        to_json(&run.map(|(scenario, at)| (scenario.to_yaml(), at)))
+    }
 }

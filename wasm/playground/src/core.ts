@@ -114,6 +114,14 @@ export interface BoardFact {
   value: Message;
 }
 
+/** The answer for one variant in a single clause. */
+export interface BoardHeadline {
+  /** The first thing asked about in which the variants differ, with round numbers. */
+  clause: Message;
+  /** `✓`, `!` or `✗`. Unlike the mark of an answer, it judges only what was asked, and only the worst variants get `✗`. */
+  mark: string;
+}
+
 /** One run of a variant. */
 export interface BoardRun {
   /** What the run has measured for the rows of the result. */
@@ -490,6 +498,8 @@ export interface ElectionTimeout {
 export interface ExperimentBoard {
   /** The answers that the report begins with. */
   answers: BoardAnswer[];
+  /** For each variant, what stands above its picture. */
+  headlines: BoardHeadline[];
   /** The result. */
   result: ExperimentResult;
   /** For each variant, its run with the scenario's own seed, followed by a run for each of its other outcomes. */
@@ -538,6 +548,8 @@ export interface ExperimentNote {
 export interface ExperimentPlayback {
   /** When the conclusion is told: all rows of the timetables have happened. */
   conclusion_ns: SimTime;
+  /** The moment that the pictures then show: the stop at which the variants differ most, or `conclusion_ns` if they differ as much there. */
+  contrast_ns: SimTime;
   /** When the question is asked: the scene is set, and nothing is given away. */
   opening_ns: SimTime;
   /** The run of each variant. */
@@ -3650,6 +3662,18 @@ export interface MessageArgs {
   /** An outage has ended.
    * @example {service} is back after {lasting_ns} */
   "narration.recovered": { service: string; lasting_ns: number };
+  /** An outage has ended, but some requests still fail.
+   * @example {service} answers again in part, after {lasting_ns} */
+  "narration.partly_recovered": { service: string; lasting_ns: number };
+  /** An outage has begun, although a task runs on a node that is cut off.
+   * @example {service} runs, but cannot be reached */
+  "narration.out_of_reach": { service: string };
+  /** A replacement has started while the task that it replaces still runs.
+   * @example two copies of {task} run now */
+  "narration.runs_twice": { task: string };
+  /** A service wants another number of replicas.
+   * @example {service} was scaled from {before} to {after} {after?replica|replicas} */
+  "narration.scaled": { service: string; before: number; after: number };
   /** An outage has begun.
    * @example {service} is down */
   "narration.down": { service: string };
@@ -3731,6 +3755,12 @@ export interface MessageArgs {
   /** A sentence whose counts are rounded.
    * @example About {sentence} */
   "answer.about": { sentence: Message };
+  /** A time that was rounded.
+   * @example about {time} */
+  "answer.roughly": { time: Message };
+  /** The share of the requests that fail, rounded down.
+   * @example {percent}% of the {requests} fail */
+  "answer.share_fails": { percent: number; requests: Message };
   /** What happens in all runs, although the answer had no room for it.
    * @example In every run: {sentences} */
   "answer.in_every_run": { sentences: Message };
@@ -5254,6 +5284,10 @@ type LaterMessageCode =
   | "cause.cache_lost_with_task"
   | "cause.stranded"
   | "cause.until_network_joined"
+  | "narration.partly_recovered"
+  | "narration.out_of_reach"
+  | "narration.runs_twice"
+  | "narration.scaled"
   | "narration.down"
   | "narration.lacks_tasks"
   | "narration.has_all_tasks"
@@ -5261,6 +5295,8 @@ type LaterMessageCode =
   | "narration.requests_fail_for"
   | "narration.requests_recovered"
   | "answer.about"
+  | "answer.roughly"
+  | "answer.share_fails"
   | "answer.in_every_run"
   | "answer.in_some_runs"
   | "answer.in_those_runs"

@@ -25,6 +25,10 @@ messages! {
 
     /// A sentence whose counts are rounded.
     about(sentence: Message) = "About {sentence}";
+    /// A time that was rounded.
+    roughly(time: Message) = "about {time}";
+    /// The share of the requests that fail, rounded down.
+    share_fails(percent: u64, requests: Message) = "{percent}% of the {requests} fail";
     /// What happens in all runs, although the answer had no room for it.
     in_every_run(sentences: Message) = "In every run: {sentences}";
     /// Another ending.

@@ -87,6 +87,14 @@ messages! {
     won(node: &str, votes: u64, managers: u64) = "{node} became the leader with {votes} of {managers} votes";
     /// An outage has ended.
     recovered(service: &str, lasting_ns: Duration) = "{service} is back after {lasting_ns}";
+    /// An outage has ended, but some requests still fail.
+    partly_recovered(service: &str, lasting_ns: Duration) = "{service} answers again in part, after {lasting_ns}";
+    /// An outage has begun, although a task runs on a node that is cut off.
+    out_of_reach(service: &str) = "{service} runs, but cannot be reached";
+    /// A replacement has started while the task that it replaces still runs.
+    runs_twice(task: &str) = "two copies of {task} run now";
+    /// A service wants another number of replicas.
+    scaled(service: &str, before: u64, after: u64) = "{service} was scaled from {before} to {after} {after?replica|replicas}";
     /// An outage has begun.
     down(service: &str) = "{service} is down";
     /// A service has become under-replicated.

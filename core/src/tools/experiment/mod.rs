@@ -63,7 +63,9 @@ pub use crate::run::scenario::{ExperimentNote, ExperimentTexts};
 #[doc(hidden)]
 pub use crate::run::view::playback::{CommentText, PlaybackStop, StopComment, StopEvent};
 #[doc(hidden)]
-pub use crate::tools::variants::{BoardAnswer, BoardFact, BoardRun, ExperimentBoard};
+pub use crate::tools::variants::{
+    BoardAnswer, BoardFact, BoardHeadline, BoardRun, ExperimentBoard,
+};
 pub use crate::tools::variants::{
     CellOutcome, ExperimentResult, FactTopic, OutcomeCell, OutcomeFact, OutcomeGap, OutcomeRow,
     RunOutcome, RunPeriod, ShownRun, VariantOutcome,

@@ -24,6 +24,9 @@ pub struct ExperimentPlayback {
     pub stops: Vec<PlaybackStop>,
     /// When the conclusion is told: all rows of the timetables have happened.
     pub conclusion_ns: SimTime,
+    /// The moment that the pictures then show: the stop at which the variants differ most, or
+    /// `conclusion_ns` if they differ as much there.
+    pub contrast_ns: SimTime,
 }
 
 impl Experiment {
@@ -64,6 +67,7 @@ impl Experiment {
             opening_ns: storyboard.opening,
             stops: storyboard.stops,
             conclusion_ns: storyboard.conclusion,
+            contrast_ns: storyboard.contrast,
         })
     }
 }

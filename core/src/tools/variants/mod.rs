@@ -16,6 +16,8 @@ pub(crate) use answer::AnswerRequest;
 pub(crate) use facts::FactValue;
 pub use facts::{OutcomeFact, RunOutcome, RunPeriod, ShownRun, VariantOutcome};
 pub(crate) use report::titled;
-pub use report::{BoardAnswer, BoardFact, BoardRun, ExperimentBoard, ExperimentResult};
+pub use report::{
+    BoardAnswer, BoardFact, BoardHeadline, BoardRun, ExperimentBoard, ExperimentResult,
+};
 pub use table::{CellOutcome, OutcomeCell, OutcomeGap, OutcomeRow};
 pub(crate) use table::{FactsOfSeed, VariantRuns, layout, variant_runs};

@@ -50,7 +50,10 @@ fn assert_agrees(playback: &ExperimentPlayback, variant: usize, plain: &ParsedSc
                 uptimes.find(|it| it.service == service).unwrap()
             };
 
-            let is_true = if let Some((service, _)) = sentence.split_once(" is down") {
+            let is_true = if let Some((service, _)) = sentence
+                .split_once(" is down")
+                .or_else(|| sentence.split_once(" runs, but"))
+            {
                 let mut outages = uptime(service).outages.iter();
                 outages.any(|it| is_just_before(it.from_ns, stop))
             } else if let Some((service, _)) = sentence.split_once(" is back after") {
@@ -95,6 +98,8 @@ proptest! {
         let mut times: Vec<SimTime> = playback.stops.iter().map(|it| it.at_ns).collect();
         times.push(playback.conclusion_ns);
         prop_assert!(times.is_sorted_by(|a, b| a < b) && playback.opening_ns <= times[0]);
+
+        prop_assert!(times.contains(&playback.contrast_ns));
 
         let comments = playback.stops.iter().flat_map(|it| &it.comments);
         let rules: Vec<_> = comments.map(|it| &it.text).filter(|it| matches!(it, CommentText::Rule(_))).collect();

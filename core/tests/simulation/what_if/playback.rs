@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 use expect_test::{expect, expect_file};
 use swarmlab_core::console::Console;
 use swarmlab_core::experiment::{
-    CommentText, Experiment, ExperimentEdit, ExperimentPlayback, ExperimentTexts, ExperimentView,
-    VariantNumber,
+    CommentText, Experiment, ExperimentBoard, ExperimentEdit, ExperimentPlayback, ExperimentTexts,
+    ExperimentView, VariantNumber,
 };
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Budget, RunOptions};
@@ -59,7 +59,11 @@ fn told(playback: &ExperimentPlayback) -> String {
             let _ = writeln!(text, "  {:?} {words}", comment.variants);
         }
     }
-    let _ = writeln!(text, "{} conclusion", playback.conclusion_ns);
+    let _ = writeln!(
+        text,
+        "{} conclusion, over {}",
+        playback.conclusion_ns, playback.contrast_ns
+    );
     text
 }
 
@@ -84,41 +88,120 @@ fn each_bundled_experiment_tells_all_its_notes_in_at_most_seven_stops() {
 }
 
 #[test]
+fn each_bundled_conclusion_has_at_most_twenty_words() {
+    let mut count = 0;
+    for (name, text) in crate::runs::scenarios::files() {
+        let scenario = parsed(&text);
+        if scenario.variant_names().next().is_some() {
+            let conclusion = ExperimentTexts::of(&scenario).conclusion.unwrap();
+            for language in ["en", "ko"] {
+                let words = conclusion.in_language(language).split_whitespace();
+                assert!(words.count() <= 20, "{name} in {language}");
+            }
+            count += 1;
+        }
+    }
+    assert_eq!(count, 15);
+}
+
+fn headlines(scenario: &ParsedScenario) -> String {
+    let experiment = Experiment::of(scenario, &RunOptions::default())
+        .unwrap()
+        .seeds(10);
+    let played: Vec<_> = (0..experiment.run_count())
+        .map(|it| experiment.play(it))
+        .collect();
+    let board = ExperimentBoard::of(experiment.result(&played), &played);
+
+    let mut text = String::new();
+    for (name, headline) in scenario.variant_names().zip(&board.headlines) {
+        let _ = writeln!(text, "  {} {name}: {}", headline.mark, headline.clause);
+    }
+    text
+}
+
+#[test]
+fn a_headline_answers_what_was_asked_and_no_cure_has_the_mark_of_its_harm() {
+    let mut all = String::new();
+    for (name, text) in crate::runs::scenarios::files() {
+        let scenario = parsed(&text);
+        if scenario.variant_names().next().is_some() {
+            let headlines = headlines(&scenario);
+            assert!(headlines.contains('✗'), "{headlines}");
+            assert!(headlines.contains(['✓', '!']), "{headlines}");
+            let _ = write!(all, "{name}\n{headlines}");
+        }
+    }
+    expect![[""]].assert_eq(&all);
+}
+
+#[test]
+fn a_headline_passes_over_what_all_variants_share() {
+    let scenario = parsed(&LESSON.replace("[outage]", "[quorum, outage]"));
+    expect![[r#"
+          ✗ one: web is down for about 15s
+          ✓ two: web stays up
+    "#]].assert_eq(&headlines(&scenario));
+}
+
+#[test]
+fn a_task_that_is_cut_off_still_runs_and_then_runs_twice() {
+    let scenario = parsed(
+        "
+cluster: {managers: [{name: m, availability: drain}], workers: 2}
+until: 1m
+steps: [{at: 1s, run: docker service create -d --name db redis}]
+variants:
+- {name: crash, steps: [{at: 10s, crash: 'node-of:db.1'}]}
+- {name: partition, steps: [{at: 10s, partition: 'node-of:db.1'}]}
+",
+    );
+    let text = told(&playback(&scenario, 0, None));
+    for sentence in [
+        "[0] cause: db is down because",
+        "[1] db runs, but cannot be reached",
+        "[1] two copies of db.1 run now",
+    ] {
+        assert!(text.contains(sentence), "{text}");
+    }
+}
+
+#[test]
 fn a_note_takes_the_place_of_a_rule_or_a_cause_but_not_in_another_ending() {
     let scenario = parsed(LESSON);
     expect![[r#"
         8.000s question
         10.000s
-          [0, 1] worker1 lost power
+          [0, 1] worker1 loses power
           [0] web is down
           [1] only 1 of the 2 tasks of web serves
           [0, 1] note: Somebody pulls the plug.
         15.000s
           [0] note: Nobody knows yet.
-        19.985s
-          [0, 1] no heartbeat came from worker1, so the leader marked it as down
+        19.935s
+          [0, 1] worker1 is marked as down
           [0, 1] rule: The managers notice a dead node only by its missing heartbeats.
-        25.500s
+        25.435s
           [0] web is back after 15.4s
           [1] web has all its tasks again
-        27.500s conclusion
+        27.435s conclusion, over 19.935s
     "#]]
     .assert_eq(&told(&playback(&scenario, 2, None)));
     expect![[r#"
         8.000s question
         10.000s
-          [0] worker1 lost power
-          [1] worker2 lost power
+          [0] worker1 loses power
+          [1] worker2 loses power
           [1] only 1 of the 2 tasks of web serves
           [0] cause: web is down because worker1 lost power at 10s
-        24.873s
-          [0] no heartbeat came from worker1, so the leader marked it as down
-          [1] no heartbeat came from worker2, so the leader marked it as down
+        24.823s
+          [0] worker1 is marked as down
+          [1] worker2 is marked as down
           [0, 1] rule: The managers notice a dead node only by its missing heartbeats.
-        30.400s
+        30.323s
           [0] web is back after 20.3s
           [1] web has all its tasks again
-        32.400s conclusion
+        32.323s conclusion, over 24.823s
     "#]]
     .assert_eq(&told(&playback(&scenario, 2, Some(2))));
 }
@@ -135,14 +218,19 @@ variants: [{name: any}, {name: on-failure, set: [migrate.restart-condition=on-fa
 ",
     );
     expect![[r#"
-        10.150s question
-        12.150s
-          [0, 1] migrate.1 exited with code 0
+        10.100s question
+        12.100s
+          [0] migrate.1 exits with 0; the same for 2 replacements, about every 15.6s
+          [1] migrate.1 exits with 0
           [0] migrate is down
           [0] rule: By default, when a task's container ends, Swarm starts a new task after the restart delay.
+        17.600s
+          [0] migrate is back after 5.6s
         27.600s
           [0] cause: migrate is down because migrate.1 exited with code 0 at 27.6s
-        29.600s conclusion
+        33.200s
+          [0] migrate is back after 5.6s
+        35.200s conclusion, over 27.600s
     "#]].assert_eq(&told(&playback(&scenario, 0, None)));
 }
 

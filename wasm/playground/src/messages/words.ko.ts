@@ -1182,6 +1182,8 @@ export const ko: Wording<OwnCode> = {
   "answer.harm": ({ sentence }) => say(sentence),
   "answer.in_runs": ({ sentence, count, runs }) => `${say(sentence)} (${runs}번 중 ${count}번)`,
   "answer.about": ({ sentence }) => `대략 ${say(sentence)}`,
+  "answer.roughly": ({ time }) => `약 ${say(time)}`,
+  "answer.share_fails": ({ percent, requests }) => `${say(requests)} 중 ${percent}% 실패`,
   "answer.in_every_run": ({ sentences }) => `모든 실행에서: ${say(sentences)}`,
   "answer.in_some_runs": ({ sentences, count, runs }) => `${runs}번 중 ${count}번: ${say(sentences)}`,
   "answer.in_those_runs": ({ sentences }) => `그 실행들에서 함께: ${say(sentences)}`,
@@ -1218,7 +1220,8 @@ export const ko: Wording<OwnCode> = {
   "answer.can_go_wrong": () => "다른 문제가 생길 수 있음",
   "answer.leader_by_chance": () => "마지막 리더는 우연히 정해짐",
   "answer.nothing_measured_here": ({ topic }) => `${code(topic)} 관련 내용은 다른 실행에만 있음`,
-  "answer.go_with_nodes": ({ tasks }) => `${say(tasks)} 교체되지 않음 (글로벌 서비스는 쓸 수 있는 노드마다 하나씩만 둠)`,
+  "answer.go_with_nodes": ({ tasks }) =>
+    `${say(tasks)} 교체되지 않음 (글로벌 서비스는 쓸 수 있는 노드마다 하나씩만 둠)`,
   "answer.no_difference": () => "변형 사이에 차이 없음",
   "answer.only_chance": () => "우연에 따른 차이만 있음",
   "experiment.failed_of": ({ service }) => `${service} 실패한 태스크`,
@@ -1421,12 +1424,14 @@ export const ko: Wording<OwnCode> = {
   "timetable.registry_back": ({ host }) => `${host} 레지스트리가 돌아옵니다`,
   "timetable.idle_step": ({ why }) => `이 단계는 아무것도 바꾸지 않습니다: ${say(why)}`,
   "timetable.no_manager_left": () => "남은 매니저가 없어 쿼럼을 잃습니다",
-  "timetable.quorum_lost": ({ needed, total, left }) => `매니저 ${total}대 중 ${needed}대가 필요한데 ${left}대만 남아 쿼럼을 잃습니다`,
+  "timetable.quorum_lost": ({ needed, total, left }) =>
+    `매니저 ${total}대 중 ${needed}대가 필요한데 ${left}대만 남아 쿼럼을 잃습니다`,
   "timetable.quorum_back": () => "쿼럼은 돌아왔지만 아직 리더가 없습니다",
   "timetable.leader_lost": () => "스웜에 리더가 없습니다",
   "timetable.lead": ({ nodes }) => `${josa(say(nodes), "이/가")} 리더가 됩니다`,
   "timetable.marked_down": ({ nodes }) => `${josa(say(nodes), "이/가")} 다운으로 표시됩니다`,
-  "timetable.miss_heartbeats": ({ nodes }) => `${josa(say(nodes), "이/가")} 제때 매니저에 연결하지 못해 다운으로 표시됩니다`,
+  "timetable.miss_heartbeats": ({ nodes }) =>
+    `${josa(say(nodes), "이/가")} 제때 매니저에 연결하지 못해 다운으로 표시됩니다`,
   "timetable.ready_again": ({ nodes }) => `${josa(say(nodes), "이/가")} 다시 Ready가 됩니다`,
   "timetable.booted": ({ nodes }) => `${josa(say(nodes), "이/가")} 다시 켜집니다`,
   "timetable.locked": ({ nodes }) => `${josa(say(nodes), "이/가")} 잠겨 있습니다`,
@@ -1462,11 +1467,13 @@ export const ko: Wording<OwnCode> = {
   "timetable.rejected": ({ tasks, error }) => `${josa(say(tasks), "이/가")} 시작하지 못합니다: "${error}"`,
   "timetable.with_reason": ({ event, reason }) => `${say(event)} (${say(reason)})`,
   "timetable.repeated_once": ({ end }) => `${say(end)}. 대체 태스크 1개도 마찬가지입니다`,
-  "timetable.repeated": ({ end, count, period_ns }) => `${say(end)}. 대체 태스크 ${count}개도 약 ${duration(period_ns)}마다 마찬가지입니다`,
+  "timetable.repeated": ({ end, count, period_ns }) =>
+    `${say(end)}. 대체 태스크 ${count}개도 약 ${duration(period_ns)}마다 마찬가지입니다`,
   "timetable.same": ({ tasks }) => `${say(tasks)}도 마찬가지입니다`,
   "timetable.same_as": ({ tasks, model }) => `${say(tasks)}도 ${josa(model, "과/와")} 마찬가지입니다`,
   "timetable.more": ({ tasks }) => `${say(tasks)}에 변화가 더 있습니다`,
-  "timetable.more_with_image": ({ tasks, image }) => `${say(tasks)}에 변화가 더 있고, 한 태스크는 ${image} 이미지로 시작됩니다`,
+  "timetable.more_with_image": ({ tasks, image }) =>
+    `${say(tasks)}에 변화가 더 있고, 한 태스크는 ${image} 이미지로 시작됩니다`,
   "timetable.cut": ({ count }) => `… (${count}줄 생략)`,
   "timetable.end_unknown": () => "사건이 너무 많아 알 수 없습니다",
   "timetable.clauses": ({ first, rest }) => `${say(first)}. ${say(rest)}`,
@@ -1533,6 +1540,12 @@ export const ko: Wording<OwnCode> = {
   "narration.failed": ({ tasks }) => `${list(tasks)} 태스크가 실패했습니다`,
   "narration.won": ({ node, votes, managers }) => `${node} 노드가 ${managers}표 중 ${votes}표로 리더가 되었습니다`,
   "narration.recovered": ({ service, lasting_ns }) => `${service} 서비스가 ${duration(lasting_ns)} 만에 복구되었습니다`,
+  "narration.partly_recovered": ({ service, lasting_ns }) =>
+    `${service} 서비스가 ${duration(lasting_ns)} 만에 일부 요청에 다시 응답합니다`,
+  "narration.out_of_reach": ({ service }) => `${service} 서비스는 실행 중이지만 접속할 수 없습니다`,
+  "narration.runs_twice": ({ task }) => `이제 ${task} 태스크가 두 개 실행됩니다`,
+  "narration.scaled": ({ service, before, after }) =>
+    `${service}의 레플리카가 ${before}개에서 ${after}개로 바뀌었습니다`,
   "narration.down": ({ service }) => `${service} 서비스가 중단되었습니다`,
   "narration.lacks_tasks": ({ service, serving, wanted }) =>
     `${service}의 태스크 ${wanted}개 중 ${serving}개만 응답할 수 있습니다`,

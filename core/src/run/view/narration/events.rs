@@ -12,7 +12,7 @@ use crate::run::moments::{
     ContainerTransition, MomentEvent, MomentId, NodeTransition, RunMoments, ServiceTransition,
     TaskMoments, TaskSnapshot, TaskTransition,
 };
-use crate::state::model::{SlotKey, TaskState, UpdateState};
+use crate::state::model::{Service, ServiceMode, SlotKey, TaskState, UpdateState};
 use crate::swarm::TaskObstacle;
 use crate::swarm::cause_log::{NodeRepair, NodeSetback, ShutdownReason, SpecEvent};
 
@@ -72,6 +72,8 @@ pub(super) struct NarratedEvent<'s> {
     pub(super) node: Option<NodeId>,
     pub(super) task: Option<TaskId>,
     pub(super) causes: Vec<Trigger<'s>>,
+    /// The replicas of a service before and after its last change.
+    pub(super) replicas: Option<[u64; 2]>,
 }
 
 impl<'s> NarratedEvent<'s> {
@@ -83,6 +85,7 @@ impl<'s> NarratedEvent<'s> {
             node: None,
             task: None,
             causes: Vec::new(),
+            replicas: None,
         }
     }
 
@@ -166,11 +169,10 @@ impl<'m, 's> MomentPicker<'m, 's> {
             MomentEvent::Container(task, transition) => {
                 self.task_event(at, container_kind(transition)?, task)
             }
-            MomentEvent::Service(service, transition) => Some(NarratedEvent::new(
-                at,
-                service_kind(transition)?,
-                service.name(),
-            )),
+            MomentEvent::Service(service, transition) => Some(NarratedEvent {
+                replicas: replicas_before_and_after(service),
+                ..NarratedEvent::new(at, service_kind(transition)?, service.name())
+            }),
             MomentEvent::DataLost(service) => self.data_event(at, service),
 
             // The moment of the node says what about it has changed.
@@ -393,6 +395,17 @@ impl<'m, 's> MomentPicker<'m, 's> {
             causes.extend(past.last_update(new, new.created_at));
         }
         Some(causes)
+    }
+}
+
+fn replicas_before_and_after(service: &Service) -> Option<[u64; 2]> {
+    use ServiceMode::Replicated;
+
+    match (&service.previous_spec.as_ref()?.mode, &service.spec.mode) {
+        (Replicated { replicas: before }, Replicated { replicas: after }) => {
+            Some([*before, *after])
+        }
+        _ => None,
     }
 }
 

@@ -62,7 +62,7 @@ impl<'s> StopWriter<'_, 's> {
         };
 
         let (headline, told) = self.headline(&groups, &tallies);
-        let rule = groups[told].iter().filter_map(|it| rule_of(it)).min();
+        let rule = groups[told].iter().filter_map(|it| self.rule_of(it)).min();
 
         let mask = &self.past.swarm.kernel.mask;
         NarratorStop {
@@ -77,6 +77,19 @@ impl<'s> StopWriter<'_, 's> {
             explained_task: explained_task.map(|id| id.0),
             tallies,
         }
+    }
+
+    /// Returns the rule behind events of one kind. Tasks that all go to one node are not spread,
+    /// and a node that has failed unnoticed cannot take any.
+    fn rule_of(&self, group: &[NarratedEvent<'s>]) -> Option<SwarmRule> {
+        let has_one_node = group.iter().all(|it| it.node == group[0].node);
+        let has_lost_node = group
+            .iter()
+            .any(|it| self.past.silencing_setback(it.node, it.at).is_some());
+        if group[0].kind == Kind::Assigned && (has_one_node || has_lost_node) {
+            return None;
+        }
+        group[0].kind.rule()
     }
 
     /// Returns the votes of each candidate that the events of a stop are about.
@@ -188,6 +201,15 @@ impl<'s> StopWriter<'_, 's> {
             {
                 message::failed(subjects)
             }
+            (Kind::Trigger(TriggerKind::Spec(SpecEvent::Scaled)), _) => match group {
+                [
+                    NarratedEvent {
+                        replicas: Some([before, after]),
+                        ..
+                    },
+                ] if before != after => message::scaled(&subjects[0], *before, *after),
+                _ => self.sentence(group),
+            },
             (Kind::Refused(_, typed_at), _) => cause::command_without_leader(
                 CommandLine::typed(&subjects[0]),
                 self.past.hostname(group[0].node),
@@ -287,15 +309,6 @@ fn group_by_kind<'e, 's>(events: &'e [NarratedEvent<'s>]) -> Vec<&'e [NarratedEv
         .chunk_by(|a, b| a.kind == b.kind)
         .filter(|group| !(lacks_quorum && group[0].kind == Kind::LeaderLost))
         .collect()
-}
-
-/// Returns the rule behind events of one kind. Tasks that all go to one node are not spread.
-fn rule_of(group: &[NarratedEvent<'_>]) -> Option<SwarmRule> {
-    let has_one_node = group.iter().all(|it| it.node == group[0].node);
-    if group[0].kind == Kind::Assigned && has_one_node {
-        return None;
-    }
-    group[0].kind.rule()
 }
 
 fn word_count(text: &str) -> usize {

@@ -1,5 +1,7 @@
 //! Finds the moments of one run at which a playback may stop.
 
+use std::ops::Range;
+
 use super::CommentText;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::{SECOND, SimTime};
@@ -33,7 +35,8 @@ pub(super) enum BeatKind {
     FailedRequests,
     Rule,
     Relief,
-    /// A service has all its tasks again, or requests have ceased to fail.
+    /// An update has ended, a service has all its tasks again, or requests have ceased to fail. The
+    /// picture shows that without a stop of its own.
     Recovery,
     /// The beat is told only at a stop that has another reason.
     Detail,
@@ -84,7 +87,7 @@ impl Beat {
             RowRole::Action => (BeatKind::Action, None),
             RowRole::Harm => (BeatKind::Harm, None),
             RowRole::NoNode => (BeatKind::Harm, Some(StopScene::Placement)),
-            RowRole::Relief => (BeatKind::Relief, None),
+            RowRole::Relief => (BeatKind::Recovery, None),
             RowRole::Victory => (BeatKind::Relief, Some(StopScene::Victory)),
             RowRole::Insight => (BeatKind::Detail, None),
             RowRole::Routine => (BeatKind::Routine, None),
@@ -116,6 +119,11 @@ pub(crate) struct PlayedRun {
     pub(super) set_up_at: Option<SimTime>,
     pub(super) last_row_at: SimTime,
     pub(super) rules: FollowedRules,
+    pub(super) uptimes: Vec<ServiceUptime>,
+    /// The requests of each second. Empty if their failures are only a side effect.
+    pub(super) seconds: FlatMap<SimTime, RequestSecond>,
+    pub(super) quorum_losses: Vec<Range<SimTime>>,
+    pub(super) data_lost_at: Option<SimTime>,
     requests_fail_at: Option<SimTime>,
     update_stuck_at: Option<SimTime>,
 }
@@ -133,24 +141,40 @@ impl PlayedRun {
         let last_row_at = rows.last().map_or(SimTime::ZERO, |row| row.at_ns);
         rows.retain(|row| Some(row.at_ns) >= run.first_event_at);
 
+        let verdict = &run.outcome.verdict;
+        let periods = run.moments.past.swarm.degraded_periods();
+        let quorum_losses = periods.of_quorum().iter();
+        let data_losses = verdict
+            .causes
+            .iter()
+            .filter(|it| it.effect == EffectKind::Data);
+
         let mut played = Self {
             beats: rows.into_iter().filter_map(Beat::from_row).collect(),
             has_events: run.first_event_at.is_some(),
             set_up_at: end_of_set_up(run),
             last_row_at,
             rules: FollowedRules::new(run),
+            uptimes: verdict.uptime.clone(),
+            seconds: FlatMap::new(),
+            quorum_losses: quorum_losses
+                .map(|loss| loss.from..loss.until.unwrap_or(SimTime::MAX))
+                .collect(),
+            data_lost_at: data_losses.map(|chain| chain.from_ns).min(),
             requests_fail_at: None,
             update_stuck_at: None,
         };
 
-        for uptime in &run.outcome.verdict.uptime {
+        if run.loses_requests {
+            played.seconds = request_seconds(recorded);
+        }
+        for uptime in &verdict.uptime {
             played.add_outages(uptime, run);
             played.add_shortage(uptime);
+            played.add_second_copy(uptime, run);
         }
         played.add_stuck_updates(run);
-        if run.loses_requests {
-            played.add_failed_requests(recorded);
-        }
+        played.add_failed_requests();
 
         if tells_notes {
             for (at, note) in run.scenario.timed_notes() {
@@ -182,8 +206,13 @@ impl PlayedRun {
                 let reason = chains(run, EffectKind::Outage, service)
                     .find(|chain| chain.from_ns == from)
                     .and_then(|chain| chain.reason.clone());
-                let cause = reason.map(|it| cause::because(message::down(service), it));
-                let beat = Beat::with_event(kind, from, message::down(service));
+                let event = if outage.isolated_nodes.is_empty() {
+                    message::down(service)
+                } else {
+                    message::out_of_reach(service)
+                };
+                let cause = reason.map(|it| cause::because(event.clone(), it));
+                let beat = Beat::with_event(kind, from, event);
                 self.beats.push(beat.caused_by(cause));
             }
             last_end = outage.until_ns;
@@ -194,7 +223,13 @@ impl PlayedRun {
                 && repeat_count <= 1
                 && next.is_none_or(|it| it.from_ns.since(end) >= RESPITE_NS)
             {
-                let event = message::recovered(service, rounded(outage.lasting_ns));
+                let lasting = rounded(outage.lasting_ns);
+                let next_second = self.seconds.get(&SimTime((end.0 / SECOND + 1) * SECOND));
+                let event = if next_second.is_some_and(|it| it.failed_count > 0) {
+                    message::partly_recovered(service, lasting)
+                } else {
+                    message::recovered(service, lasting)
+                };
                 self.beats
                     .push(Beat::with_event(BeatKind::Relief, end, event));
             }
@@ -232,6 +267,20 @@ impl PlayedRun {
         }
     }
 
+    /// Adds when a task first runs beside the one that it replaces, because the managers have lost
+    /// sight of that.
+    fn add_second_copy(&mut self, uptime: &ServiceUptime, run: &ToldRun<'_>) {
+        let duplicates = run.moments.duplicates(uptime.id);
+        let unintended = duplicates.iter().filter(|it| it.marked_down.is_some());
+        if let Some(first) = unintended.min_by_key(|it| it.time.start)
+            && let Some(life) = run.moments.life(first.new.last.id())
+        {
+            let event = message::runs_twice(&run.moments.past.task_name(life));
+            self.beats
+                .push(Beat::with_event(BeatKind::Harm, first.time.start, event));
+        }
+    }
+
     /// Adds each stuck update at the last event that has caused it.
     fn add_stuck_updates(&mut self, run: &ToldRun<'_>) {
         let findings = run.outcome.verdict.findings.iter();
@@ -249,18 +298,8 @@ impl PlayedRun {
 
     /// Adds the first second in which requests fail, and the one after the last. The picture shows
     /// a request in the second in which it ends.
-    fn add_failed_requests(&mut self, recorded: &Simulation) {
-        let mut seconds: FlatMap<SimTime, RequestSecond> = FlatMap::new();
-        for record in recorded.records() {
-            if let RecordKind::Traffic(interval) = &record.what {
-                let start = SimTime(interval.from_ns.0 / SECOND * SECOND);
-                let second = seconds.entry(start).or_default();
-                second.answered_count += interval.counts.ok;
-                second.failed_count += interval.counts.failed();
-                second.causes.extend(&interval.causes);
-            }
-        }
-
+    fn add_failed_requests(&mut self) {
+        let seconds = &self.seconds;
         let mut failing = seconds.iter().filter(|(_, it)| it.failed_count > 0);
         let Some((&first_at, first)) = failing.next() else {
             return;
@@ -314,10 +353,24 @@ fn end_of_set_up(run: &ToldRun<'_>) -> Option<SimTime> {
 
 /// The requests of all clients that have ended in one second.
 #[derive(Default)]
-struct RequestSecond {
-    answered_count: u64,
-    failed_count: u64,
+pub(super) struct RequestSecond {
+    pub(super) answered_count: u64,
+    pub(super) failed_count: u64,
     causes: Vec<(Cause, u64)>,
+}
+
+fn request_seconds(recorded: &Simulation) -> FlatMap<SimTime, RequestSecond> {
+    let mut seconds: FlatMap<SimTime, RequestSecond> = FlatMap::new();
+    for record in recorded.records() {
+        if let RecordKind::Traffic(interval) = &record.what {
+            let start = SimTime(interval.from_ns.0 / SECOND * SECOND);
+            let second = seconds.entry(start).or_default();
+            second.answered_count += interval.counts.ok;
+            second.failed_count += interval.counts.failed();
+            second.causes.extend(&interval.causes);
+        }
+    }
+    seconds
 }
 
 fn chains<'r>(

@@ -2,8 +2,10 @@
 //!
 //! `beats` has what may be worth a stop in each run: the rows of its timetable, and what clients
 //! notice. `stops` chooses among the beats of all runs, and decides what each stop says.
+//! `contrast` chooses the picture for the conclusion.
 
 mod beats;
+mod contrast;
 mod stops;
 
 use serde::Serialize;
@@ -77,6 +79,8 @@ pub(crate) struct Storyboard {
     pub(crate) opening: SimTime,
     pub(crate) stops: Vec<PlaybackStop>,
     pub(crate) conclusion: SimTime,
+    /// The moment over which the conclusion stands.
+    pub(crate) contrast: SimTime,
 }
 
 impl Storyboard {
@@ -86,9 +90,13 @@ impl Storyboard {
 
         let last_row = runs.iter().map(|run| run.last_row_at).max();
         let last_stop = stops.last().map(|stop| stop.at_ns);
+        let conclusion = last_row.max(last_stop).unwrap_or_default() + MARGIN_NS;
+
+        let times = stops.iter().map(|stop| stop.at_ns).chain([conclusion]);
         Self {
             opening: stops.first().map_or(SimTime::ZERO, |it| opening(runs, it)),
-            conclusion: last_row.max(last_stop).unwrap_or_default() + MARGIN_NS,
+            conclusion,
+            contrast: contrast::greatest(runs, times),
             stops,
         }
     }

@@ -47,7 +47,7 @@ pub(super) fn choose(runs: &[PlayedRun]) -> Vec<PlaybackStop> {
     let mut groups: Vec<BeatGroup<'_>> = Vec::new();
     for variant_beat in &beats {
         let Beat { kind, at, .. } = variant_beat.beat;
-        let has_room = kind < BeatKind::Detail && groups.len() < STOP_COUNT_MAX;
+        let has_room = kind < BeatKind::Recovery && groups.len() < STOP_COUNT_MAX;
 
         if let Some(group) = groups.iter_mut().find(|group| group.admits(at)) {
             group.add(variant_beat);

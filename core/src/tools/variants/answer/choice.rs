@@ -180,8 +180,8 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
 
     /// Says why tasks fail, unless the answer has said that they do so again and again.
     fn add_failed_tasks(&mut self) {
-        let statements = self.indexes().map(|index| &self.sample.statements[index]);
-        let looping: FlatSet<&str> = statements
+        let looping: FlatSet<&str> = self
+            .statements()
             .filter(|it| it.fact().is_some_and(OutcomeFact::is_loop))
             .flat_map(|it| &it.keys)
             .map(|(_, service, _)| *service)
@@ -397,9 +397,14 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
         })
     }
 
+    /// Returns the statements in their order.
+    pub(super) fn statements(&self) -> impl Iterator<Item = &'s Statement<'f>> {
+        let sample = self.sample;
+        self.indexes().map(move |index| &sample.statements[index])
+    }
+
     pub(super) fn states(&self, is_selected: &dyn Fn(&Statement<'f>) -> bool) -> bool {
-        self.indexes()
-            .any(|index| is_selected(&self.sample.statements[index]))
+        self.statements().any(is_selected)
     }
 
     fn stated_sentences(&self) -> Vec<Message> {

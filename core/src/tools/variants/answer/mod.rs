@@ -3,16 +3,18 @@
 //! `start` chooses the placement that the answer is about. `grouping` turns facts and the `changes`
 //! of tasks and nodes into statements, each with the runs that it is true of. `endings` picks the
 //! run, and `choice` a few statements that are true of it. `placements` sums up the harms of other
-//! starts, `evidence` has the causes, and `reply` puts all that together for each variant.
+//! starts, `evidence` has the causes, `headline` the playground's one clause, and `reply` puts all
+//! that together for each variant.
 //!
 //! Modules, each using only those before it: `start`, `statement`, `changes`, `grouping`, `choice`,
-//! `endings`, `placements`, `evidence`, `reply`.
+//! `endings`, `placements`, `evidence`, `headline`, `reply`.
 
 mod changes;
 mod choice;
 mod endings;
 mod evidence;
 mod grouping;
+mod headline;
 mod placements;
 mod reply;
 mod start;

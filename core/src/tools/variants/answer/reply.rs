@@ -4,6 +4,7 @@
 use super::choice::VariantAnswer;
 use super::endings::{OtherEnding, choose_run, is_about_as_common};
 use super::evidence::ShownCause;
+use super::headline::{AnswerHeadline, headlines};
 use super::placements::harms_of_other_starts;
 use super::start::{OWN_RUN, VariantStarts, model_run};
 use super::statement::{NamedRun, VariantSample};
@@ -56,6 +57,7 @@ pub(crate) struct EndingLine {
 #[derive(Clone, Debug)]
 pub(crate) struct VariantReply {
     pub(crate) rating: Rating,
+    pub(crate) headline: AnswerHeadline,
     /// The answer that states the measure, if there is one.
     pub(crate) measured: Option<Vec<Message>>,
     /// The sentence of the answers that states their start.
@@ -142,6 +144,9 @@ pub(crate) fn replies(
         None
     };
 
+    let is_sure: Vec<bool> = samples.iter().map(|it| is_sure(it, request)).collect();
+    let headlines = headlines(&answers, &is_sure);
+
     let mut replies = vec![VariantReply::for_idle_baseline(); runs.first.len()];
     for (position, &variant) in printed.iter().enumerate() {
         let sample = &samples[position];
@@ -150,6 +155,7 @@ pub(crate) fn replies(
 
         replies[variant] = VariantReply {
             rating: ratings[position],
+            headline: headlines[position].clone(),
             measured: (!request.measure.is_empty()).then(|| answer.sentences()),
             short: short_sentences,
             short_endings: ending_sentences(&short[position]),
@@ -266,6 +272,10 @@ impl VariantReply {
     fn for_idle_baseline() -> Self {
         Self {
             rating: Rating::Good,
+            headline: AnswerHeadline {
+                clause: message::nothing_changes(),
+                rating: Rating::Good,
+            },
             measured: None,
             condition: None,
             endings: Vec::new(),
@@ -396,22 +406,32 @@ fn rate(sample: &VariantSample<'_>, request: AnswerRequest<'_>) -> Rating {
         || !sample.runs[OWN_RUN].failed.is_empty()
     {
         Rating::Bad
-    } else if request.has_unknown_subject
-        || runs().any(has_harm)
-        || runs().any(is_doubtful)
-        || !choice::on_untried(sample).is_empty()
-    {
+    } else if runs().any(has_harm) || runs().any(has_failed_task) || leaves_open(sample, request) {
         Rating::Warning
     } else {
         Rating::Good
     }
 }
 
-/// Whether a run has a failed task, or has left open something that could hide a harm.
-fn is_doubtful(run: &VariantOutcome) -> bool {
-    !run.cut_short.is_empty()
-        || run.assumed.iter().any(limits_answer)
-        || run.facts.iter().any(|fact| fact.topic == FactTopic::Failed)
+/// Whether nothing beside the stated facts speaks against a good headline. Without a measure, the
+/// question is about everything.
+fn is_sure(sample: &VariantSample<'_>, request: AnswerRequest<'_>) -> bool {
+    if request.measure.is_empty() {
+        return rate(sample, request) == Rating::Good;
+    }
+    sample.runs[OWN_RUN].failed.is_empty() && !leaves_open(sample, request)
+}
+
+fn has_failed_task(run: &VariantOutcome) -> bool {
+    run.facts.iter().any(|fact| fact.topic == FactTopic::Failed)
+}
+
+/// Whether the runs of a variant have left open something that could hide a harm.
+fn leaves_open(sample: &VariantSample<'_>, request: AnswerRequest<'_>) -> bool {
+    let mut runs = sample.sampled_runs().map(|run| sample.runs[run]);
+    request.has_unknown_subject
+        || runs.any(|run| !run.cut_short.is_empty() || run.assumed.iter().any(limits_answer))
+        || !choice::on_untried(sample).is_empty()
 }
 
 /// Whether an assumption can be the only reason for a good answer.

@@ -4,6 +4,7 @@ use super::fact::OutcomeFact;
 use super::ranges::{range, span, span_of};
 use super::value::FactValue;
 use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::units::Duration;
 use crate::run::cause::command_name::shortened;
 use crate::run::scenario::FactTopic;
 use crate::state::message::{
@@ -50,6 +51,26 @@ pub(crate) fn each_of<'n>(names: impl Iterator<Item = &'n str>) -> Message {
 
 pub(crate) fn for_fact(fact: &OutcomeFact) -> Message {
     for_facts(&[fact], SubjectScope::Each)
+}
+
+/// Returns the sentence for a fact with a round time, or with the share of the requests that fail.
+/// Returns `None` if the fact has neither.
+pub(crate) fn roughly(fact: &OutcomeFact) -> Option<Message> {
+    if let FactValue::SomeFail { failed, sent } = fact.meaning {
+        // Rounded down, 100% means that no request is answered.
+        let percent = failed.saturating_mul(100).checked_div(sent)?;
+        return Some(match percent {
+            0 => for_fact(fact).rounded(),
+            _ => answer::share_fails(percent, fact.title.clone()),
+        });
+    }
+
+    fact.meaning.states_duration().then(|| {
+        let time = answer::roughly(compare::duration(Duration(fact.amount)));
+        let mut rough = fact.clone();
+        rough.value = fact.meaning.message_with_span(time);
+        for_fact(&rough).rounded()
+    })
 }
 
 /// Returns the sentence for `facts`, which are of one kind and not empty.

@@ -23,6 +23,8 @@ pub struct ExperimentBoard {
     pub result: ExperimentResult,
     /// The answers that the report begins with.
     pub answers: Vec<BoardAnswer>,
+    /// For each variant, what stands above its picture.
+    pub headlines: Vec<BoardHeadline>,
     /// For each variant, its run with the scenario's own seed, followed by a run for each of its
     /// other outcomes.
     pub runs: Vec<Vec<BoardRun>>,
@@ -43,6 +45,18 @@ pub struct BoardAnswer {
     pub headline: Vec<usize>,
     /// The indexes of the sentences to print small. The remaining ones are left to the details.
     pub further: Vec<usize>,
+}
+
+/// The answer for one variant in a single clause.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct BoardHeadline {
+    /// The first thing asked about in which the variants differ, with round numbers.
+    pub clause: Message,
+    /// `✓`, `!` or `✗`. Unlike the mark of an answer, it judges only what was asked, and only the
+    /// worst variants get `✗`.
+    pub mark: String,
 }
 
 /// One run of a variant.
@@ -91,9 +105,14 @@ impl ExperimentBoard {
             }
         }
 
+        let headlines = result.replies.iter().map(|reply| BoardHeadline {
+            clause: reply.headline.clause.clone(),
+            mark: reply.headline.rating.mark().to_string(),
+        });
         let runs = (0..result.variants.len()).map(|it| runs_of(&result, played, it));
         Self {
             answers,
+            headlines: headlines.collect(),
             runs: runs.collect(),
             result,
         }

@@ -10,6 +10,6 @@ mod document;
 mod result;
 mod telling;
 
-pub use board::{BoardAnswer, BoardFact, BoardRun, ExperimentBoard};
+pub use board::{BoardAnswer, BoardFact, BoardHeadline, BoardRun, ExperimentBoard};
 pub(crate) use document::titled;
 pub use result::ExperimentResult;

@@ -6,6 +6,7 @@ use std::cmp::Reverse;
 use super::findings::Findings;
 use super::odds::FailureSetIndex;
 use crate::base::collections::StableSort as _;
+use crate::base::time::SimTime;
 use crate::run::report::finding::{FindingDetail, FindingKind, RatedFinding};
 use crate::run::report::verdict::ranking::WORST_COUNT;
 use crate::run::scenario::{ParsedScenario, Step};
@@ -147,6 +148,30 @@ impl Findings {
     pub fn kept(&self, requirement: usize, way: usize) -> Option<ParsedScenario> {
         let recipe = self.recipe(FailureSetIndex { requirement, way })?;
         Some(self.scenario_of(&recipe, requirement))
+    }
+
+    /// Like [`Self::kept`], but the failures come at the last moment that was tried, when the
+    /// services have settled. Also returns that moment. None if they break nothing then.
+    #[doc(hidden)]
+    pub fn kept_when_settled(
+        &self,
+        requirement: usize,
+        way: usize,
+    ) -> Option<(ParsedScenario, SimTime)> {
+        let way = self.promises.get(requirement)?.ways.get(way)?;
+        let cases = self.check.cases.iter();
+        let last = cases
+            .filter(|case| case.faults.iter().map(|it| &it.mishap).eq(&way.mishaps))
+            .max_by_key(|case| case.first_at())?;
+
+        // A run that is as bad as the reported one comes first, since the finding describes it.
+        [Some(&way.cost), None].into_iter().find_map(|least| {
+            let mut runner = CaseRunner::new(&self.check, CheckPlayer::default(), least);
+            let recipe = runner.first_violating_run(last, requirement)?;
+            let recipe = recipe.reduced(&mut runner, requirement);
+            let at = recipe.case().first_at();
+            Some((self.scenario_of(&recipe, requirement), at))
+        })
     }
 
     /// Returns the index of the set of failures that the requirement's finding describes. If the

@@ -1,0 +1,132 @@
+//! Shortens each answer to the one clause that stands above its picture in the playground.
+//!
+//! The mark of a report judges all that happens in a variant. A headline is rated by what was
+//! asked, and against the other variants, so that a cure does not look like the harm.
+
+use super::choice::VariantAnswer;
+use super::statement::{Statement, in_runs};
+use crate::run::report::document::Rating;
+use crate::run::report::finding::FindingSeverity;
+use crate::state::message::Message;
+use crate::tools::variants::facts::{FactKey, FactValue, OutcomeFact, sentence};
+
+/// The answer for a variant in one clause, with round numbers.
+#[derive(Clone, Debug)]
+pub(crate) struct AnswerHeadline {
+    pub(crate) clause: Message,
+    pub(crate) rating: Rating,
+}
+
+/// How badly something has gone in the shown run. Worse ones are greater.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Trouble {
+    severity: Option<(FindingSeverity, bool)>,
+    missing_task_count: u64,
+    is_bad: bool,
+}
+
+impl Trouble {
+    fn of(statement: &Statement<'_>) -> Self {
+        let fact = statement.fact();
+        let missing_task_count = match fact.map(|it| &it.meaning) {
+            Some(&FactValue::Available { available, wanted }) => wanted.saturating_sub(available),
+            _ => 0,
+        };
+        Self {
+            severity: statement.severity(),
+            missing_task_count,
+            is_bad: statement.harm.is_some() || fact.is_some_and(|it| it.is_bad),
+        }
+    }
+
+    fn worst_in(answer: &VariantAnswer<'_, '_>) -> Self {
+        answer.statements().map(Self::of).max().unwrap_or_default()
+    }
+}
+
+/// Returns the headline of each of the `answers`. `is_sure` says for each whether nothing outside
+/// of its statements speaks against a good rating.
+pub(super) fn headlines(
+    answers: &[VariantAnswer<'_, '_>],
+    is_sure: &[bool],
+) -> Vec<AnswerHeadline> {
+    let troubles: Vec<Trouble> = answers.iter().map(Trouble::worst_in).collect();
+
+    let mut headlines = Vec::new();
+    for (index, answer) in answers.iter().enumerate() {
+        let Some(lead) = lead(answer, answers) else {
+            let clause = answer.sentences().swap_remove(0);
+            let rating = if is_sure[index] {
+                Rating::Good
+            } else {
+                Rating::Warning
+            };
+            headlines.push(AnswerHeadline { clause, rating });
+            continue;
+        };
+
+        let is_bad = Trouble::of(lead).is_bad;
+        let is_worst = troubles.iter().all(|other| *other <= troubles[index]);
+        let has_better = troubles.iter().any(|other| *other < troubles[index]);
+        let rating = if is_bad && is_worst && (has_better || lead.harm.is_some()) {
+            Rating::Bad
+        } else if is_bad || !is_sure[index] || has_drawback(answer, lead) {
+            Rating::Warning
+        } else {
+            Rating::Good
+        };
+
+        let clause = clause(answer, lead);
+        headlines.push(AnswerHeadline { clause, rating });
+    }
+    headlines
+}
+
+/// Returns the first statement of an answer that some other variant does not share, or else its
+/// first. A scenario that does not run as written has none.
+fn lead<'s, 'f>(
+    answer: &VariantAnswer<'s, 'f>,
+    all_answers: &[VariantAnswer<'_, '_>],
+) -> Option<&'s Statement<'f>> {
+    if answer.sample.runs[answer.shown].has_error() {
+        return None;
+    }
+
+    let is_shared = |statement: &Statement<'_>| {
+        let mut others = all_answers.iter();
+        others.all(|other| other.states(&|it| it.sentence == statement.sentence))
+    };
+    let distinctive = answer.statements().find(|it| !is_shared(it));
+    distinctive.or_else(|| answer.statements().next())
+}
+
+/// Whether a good `lead` has a price that was asked about too, or fails in other runs.
+fn has_drawback(answer: &VariantAnswer<'_, '_>, lead: &Statement<'_>) -> bool {
+    let has_price = answer
+        .statements()
+        .any(|it| it.is_grave() || it.harm.is_some_and(|harm| harm.is_lasting));
+    let mut statements = answer.sample.statements.iter();
+    has_price || statements.any(|it| it.harm.is_some() && !it.keys.is_disjoint(&lead.keys))
+}
+
+/// Words a statement with the numbers of the shown run. It counts the runs of all starts, and so
+/// needs no condition.
+fn clause(answer: &VariantAnswer<'_, '_>, statement: &Statement<'_>) -> Message {
+    let sample = answer.sample;
+    let is_stated = |key: FactKey<'_>| statement.keys.iter().any(|it| *it == key);
+    let shown_facts = sample.runs[answer.shown].facts.iter();
+    let facts: Vec<&OutcomeFact> = shown_facts.filter(|it| is_stated(it.key())).collect();
+
+    let rough = match facts[..] {
+        [fact] if statement.fact().is_some() => sentence::roughly(fact),
+        _ => None,
+    };
+    let sentence = rough.unwrap_or_else(|| statement.sentence.rounded());
+
+    let runs = sample.sampled_runs();
+    let count = runs
+        .clone()
+        .filter(|it| statement.runs.contains(it))
+        .count();
+    in_runs(sentence, count, runs.len())
+}
