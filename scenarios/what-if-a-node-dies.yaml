@@ -7,11 +7,10 @@ question:
 measure: [outage]
 description:
   en: |
-    The managers need up to about 15 seconds to mark a failed node as down. A single replica on that
-    node is down until it is rescheduled. A second replica on another node keeps serving.
+    One replica is down until the manager notices and replaces it. A second replica on another node
+    keeps serving.
   ko: >-
-    매니저가 노드가 사라진 것을 알아차리는 데 15초쯤 걸립니다. 하나뿐인 레플리카가 그 노드에 있었다면
-    다른 노드에서 교체될 때까지 서비스가 중단됩니다. 다른 노드에 두 번째 레플리카가 있으면 계속
+    레플리카가 하나면 매니저가 알아채고 교체할 때까지 중단됩니다. 다른 노드의 두 번째 레플리카는 계속
     응답합니다.
 
 cluster:

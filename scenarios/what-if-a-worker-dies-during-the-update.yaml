@@ -3,22 +3,18 @@ title: What if a worker dies during the update?
 question:
   en: >-
     shop has 2 replicas, and a new task passes its health check after 15s. A worker dies 3s into the
-    update. Does shop stay up, and does the update end?
+    update. Does shop stay up?
   ko: >-
     shop의 레플리카는 2개이고 새 태스크는 15초 뒤에 헬스 체크를 통과합니다. 업데이트 3초 만에
-    워커가 꺼집니다. shop은 유지되고 업데이트는 끝날까요?
+    워커가 꺼집니다. shop은 계속 동작할까요?
 measure: [outage, update]
 description:
   en: |
-    A stop-first update leaves the service one replica short until the new task is healthy. If the node
-    of the other replica fails during that time, the service is down. With start-first, the old task
-    still serves. With either order, the update gets stuck if the new task is starting on the node that
-    fails.
+    Stop-first leaves shop one replica short, so one failure takes it down. With start-first, the
+    old task still serves.
   ko: >-
-    태스크를 먼저 중지하는 업데이트에서는 새 태스크가 healthy가 될 때까지 태스크가 하나
-    모자랍니다. 바로 그때 다른 태스크의 노드가 죽으면 하나도 남지 않습니다. start-first에서는
-    이전 태스크가 계속 응답합니다. 하지만 새 태스크가 시작 중이던 노드가 죽으면, 어느 순서에서든
-    업데이트는 그 태스크를 끝없이 기다립니다.
+    stop-first에서는 레플리카가 하나 모자라 장애 한 번에 중단됩니다. start-first에서는
+    이전 태스크가 계속 응답합니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -45,10 +41,6 @@ variants:
         note:
           en: The update took one replica, and the failure took the other.
           ko: 레플리카 하나는 업데이트로, 다른 하나는 장애로 사라졌습니다.
-      - at: 35s
-        note:
-          en: In other runs, the new task is on the node that dies, and the update gets stuck.
-          ko: 다른 실행에서는 새 태스크가 꺼지는 노드에 있어서 업데이트가 멈춥니다.
     expect: [{at: 20s, service: shop, serving: 0}]
   - name: start-first
     set: [shop.update-order=start-first]

@@ -7,14 +7,13 @@ question:
   ko: >-
     레플리카 6개가 존 세 곳에 분산되어 있습니다. manager1이 있는 a 존이 꺼집니다. 잃은
     태스크는 대체될까요?
-measure: [quorum, tasks]
+measure: [tasks, quorum]
 description:
   en: |
-    If the only manager is in the failed zone, the lost tasks are not rescheduled. With one manager in
-    each of three zones, the other two managers keep the quorum and reschedule the tasks.
+    Only a majority of the managers can replace tasks. With one manager in each zone, two of three
+    remain.
   ko: >-
-    하나뿐인 매니저가 그 존에 있으면 잃은 태스크를 교체할 매니저가 없습니다. 세 존에 매니저가 하나씩
-    있으면 남은 둘이 과반수입니다.
+    태스크는 매니저의 과반수가 있어야 교체됩니다. 존마다 매니저를 하나씩 두면 셋 중 둘이 남습니다.
 
 # With seed 1, a healthy worker is also marked as down, which is rare.
 seed: 2

@@ -2,17 +2,16 @@ version: 1
 title: What if more tasks are updated at once?
 question:
   en: >-
-    Six replicas get a new image while requests arrive. How long does that take, and how many serve
-    meanwhile?
+    Six replicas get a new image while requests arrive. How many of them serve during the update?
   ko: >-
-    요청이 들어오는 동안 레플리카 6개의 이미지를 바꿉니다. 얼마나 걸리고, 그동안 몇 개가 응답할까요?
-measure: [update, fewest, requests]
+    요청이 들어오는 동안 레플리카 6개의 이미지를 바꿉니다. 업데이트 중에는 몇 개가 응답할까요?
+measure: [fewest, update, requests]
 description:
   en: |
-    The more tasks an update replaces at once, the sooner it finishes, and the fewer replicas are
-    available while it runs.
+    The more tasks an update replaces at once, the sooner it ends, and the fewer replicas serve
+    meanwhile.
   ko: >-
-    한 번에 교체하는 태스크가 많을수록 업데이트는 빨리 끝나고, 그동안 응답하는 태스크는 적어집니다.
+    한 번에 교체하는 태스크가 많을수록 업데이트는 빨리 끝나고, 그동안 응답하는 레플리카는 적어집니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

@@ -7,14 +7,13 @@ question:
   ko: >-
     워커 두 대에 각각 2 GiB가 있습니다. 한 대에서는 db가 1300 MiB를, 다른 한 대에서는 web이 900 MiB를
     쓰는데, web의 워커가 꺼집니다. db는 계속 동작할까요?
-measure: [outage]
+measure: ['outage:db', 'outage:web']
 description:
   en: |
-    The scheduler knows only what tasks reserve. Without reservations, it puts web on a node that has no room,
-    and the kernel kills the largest container there, which is db. With them, web waits, and db is safe.
+    The scheduler counts only reserved memory. Without reservations it overfills a node, and the
+    kernel kills db.
   ko: >-
-    스케줄러는 태스크의 예약량만 압니다. 예약이 없으면 자리가 없는 노드에 web을 배치하고, 커널은 그
-    노드에서 가장 큰 컨테이너인 db를 강제 종료합니다. 예약이 있으면 web이 기다리고 db는 안전합니다.
+    스케줄러는 예약된 메모리만 셉니다. 예약이 없으면 노드가 넘치고, 커널이 db를 강제 종료합니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

@@ -2,20 +2,19 @@ version: 1
 title: What if the node of the database is away for a minute?
 question:
   en: >-
-    db keeps its data in a volume on worker1, which is off for a minute. When is db back, and with
-    which data?
+    db keeps its data in a volume on worker1, which is off for a minute. Does db come back with its
+    data?
   ko: >-
-    db의 데이터는 worker1의 볼륨에 있고, 이 노드가 1분 동안 꺼집니다. db는 언제, 어떤
-    데이터로 돌아올까요?
-measure: [outage, data]
+    db의 데이터는 worker1의 볼륨에 있고, 이 노드가 1분 동안 꺼집니다. db는 데이터를 가지고
+    돌아올까요?
+measure: [data, outage]
 description:
   en: |
-    A local volume stays on its node. A database without a constraint is soon rescheduled to another
-    node, where its volume is empty. A database constrained to its node is down for as long as the node
-    is down, but keeps its data.
+    A volume stays on its node. A database that moves starts empty. A pinned one waits, and keeps
+    its data.
   ko: >-
-    볼륨은 자기 노드에 남습니다. 어디서나 실행할 수 있는 데이터베이스는 곧 돌아오지만 비어 있습니다.
-    제약 조건으로 노드에 고정한 데이터베이스는 노드가 꺼진 동안 중단되지만 데이터를 지킵니다.
+    볼륨은 자기 노드에 남습니다. 옮겨 간 데이터베이스는 비어 있고, 고정한 쪽은 기다리지만 데이터를
+    지킵니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

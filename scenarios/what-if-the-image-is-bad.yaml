@@ -2,19 +2,17 @@ version: 1
 title: What if the new image crashes?
 question:
   en: >-
-    Three replicas are updated to an image that exits after a second. How does the update end, and
-    how many still work?
+    Three replicas are updated to an image that exits after a second. How many still work in the
+    end?
   ko: >-
-    레플리카 3개를 1초 뒤에 종료되는 이미지로 업데이트합니다. 업데이트는 어떻게 끝나고, 몇 개가
-    동작할까요?
-measure: [update, tasks, requests]
+    레플리카 3개를 1초 뒤에 종료되는 이미지로 업데이트합니다. 마지막에는 몇 개가 동작할까요?
+measure: [tasks, update, requests]
 description:
   en: |
-    By default, an update pauses at the first failed task and leaves that replica broken. It can also
-    roll back automatically, or continue and replace every working task with a broken one.
+    A pause leaves one replica broken, and continuing breaks them all. Only a rollback brings the
+    old version back.
   ko: >-
-    기본적으로 업데이트는 처음 실패한 태스크에서 일시 중지되고, 그 태스크는 고장 난 채로 남습니다.
-    스스로 롤백하게 할 수도 있고, 계속 진행해 잘 동작하던 태스크까지 모두 교체하게 할 수도 있습니다.
+    일시 중지하면 레플리카 하나가, 계속하면 전부가 고장 납니다. 롤백만 이전 버전을 되살립니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

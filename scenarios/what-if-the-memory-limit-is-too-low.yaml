@@ -2,19 +2,16 @@ version: 1
 title: What if the memory limit is too low?
 question:
   en: >-
-    The process of web needs 300 MiB, and an update gives it a memory limit. Does the update end,
-    and do all replicas still work?
+    The process of web needs 300 MiB, and an update gives it a memory limit. Does the update end?
   ko: >-
-    web의 프로세스는 300 MiB가 필요한데, 업데이트로 메모리 제한을 겁니다. 업데이트는 끝나고, 모든
-    레플리카가 계속 동작할까요?
+    web의 프로세스는 300 MiB가 필요한데, 업데이트로 메모리 제한을 겁니다. 업데이트는 끝날까요?
 measure: [update, tasks]
 description:
   en: |
-    The kernel kills a container that needs more than its limit. Swarm sees only the exit code 137, and
-    restarts the task with the same limit. `docker inspect` on the node shows `OOMKilled`.
+    The kernel kills a container that outgrows its limit. Swarm restarts it with the same limit,
+    again and again.
   ko: >-
-    제한보다 많은 메모리가 필요한 컨테이너는 커널이 강제 종료합니다. 스웜은 종료 코드 137만 보고, 같은
-    제한으로 태스크를 다시 시작합니다. 노드에서 `docker inspect`를 실행하면 `OOMKilled`가 보입니다.
+    제한을 넘는 컨테이너는 커널이 강제 종료합니다. 스웜은 같은 제한으로 계속 다시 시작할 뿐입니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

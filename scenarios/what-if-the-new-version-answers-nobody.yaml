@@ -2,21 +2,18 @@ version: 1
 title: What if the new version runs, but answers nobody?
 question:
   en: >-
-    The new version listens on the wrong port, and a failed update is set to roll back. Does Swarm
-    notice, and do requests fail?
+    The new version listens on the wrong port, and a failed update is set to roll back. Do requests
+    fail?
   ko: >-
-    새 버전은 엉뚱한 포트에서 연결을 받고, 업데이트는 실패하면 롤백됩니다. 스웜이 알아챌까요? 요청은
-    실패할까요?
-measure: [update, requests]
+    새 버전은 엉뚱한 포트에서 연결을 받고, 업데이트는 실패하면 롤백됩니다. 요청이 실패할까요?
+measure: [requests, update]
 description:
   en: |
-    The new version listens on the wrong port. Its process does not exit, so only a health check can
-    detect the problem. Without one, the update completes, and `docker service ls` shows 3/3 while every
-    request fails.
+    Swarm trusts any process that runs. Only a health check notices that it answers nobody, and
+    starts the rollback.
   ko: >-
-    새 버전이 잘못된 포트에서 요청을 기다립니다. 프로세스는 끝나지 않으므로 헬스 체크만 이를 알아차릴
-    수 있습니다. 헬스 체크가 없으면 업데이트가 완료되고, 아무에게도 응답하지 않는 서비스가
-    `docker service ls`에 3/3으로 나옵니다.
+    스웜은 실행 중인 프로세스를 정상으로 봅니다. 응답이 없다는 것은 헬스 체크만 알아채고 롤백을
+    일으킵니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

@@ -3,18 +3,16 @@ title: What if the node is drained before it is switched off?
 question:
   en: >-
     Three replicas answer 20 requests a second, and one of three workers is switched off. Do
-    requests fail, and for how long is a replica missing?
+    requests fail?
   ko: >-
     레플리카 3개가 초당 요청 20개에 응답하는 중에 워커 세 대 중 하나를 끕니다. 요청이 실패할까요?
-    레플리카는 얼마 동안 모자랄까요?
 measure: [requests, shortage]
 description:
   en: |
-    A drain takes the tasks out of the routing mesh before they stop. A node that loses power without a
-    drain stays in the mesh until the other nodes detect the failure, and requests sent to it fail.
+    A drain moves the tasks away first. Without it, requests go to the dead node until the others
+    notice.
   ko: >-
-    드레인은 태스크를 중지하기 전에 라우팅 메시에서 뺍니다. 그냥 전원이 꺼진 노드는 다른 노드가
-    알아차릴 때까지 메시에 남고, 그 노드로 가는 요청은 실패합니다.
+    드레인은 태스크를 먼저 옮깁니다. 그냥 끄면 다른 노드가 알아챌 때까지 요청이 꺼진 노드로 갑니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

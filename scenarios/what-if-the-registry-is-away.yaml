@@ -10,11 +10,11 @@ question:
 measure: [tasks]
 description:
   en: |
-    The client asks the registry for the digest of each tag. Without an answer it sends the bare tag, and Swarm
-    takes that for a change. The nodes have pulled the image by its digest, so none has that tag.
+    Without the registry, a deployment drops the digest, and no node knows the tag. `--resolve-image
+    changed` keeps the digest.
   ko: >-
-    클라이언트는 태그마다 레지스트리에 다이제스트를 묻습니다. 답이 없으면 태그만 보내고, 스웜은 이를
-    변경으로 봅니다. 노드는 다이제스트로 이미지를 받았기 때문에 그 태그를 가진 노드가 없습니다.
+    레지스트리 없이 배포하면 다이제스트가 빠지고, 태그를 아는 노드는 없습니다.
+    `--resolve-image changed`는 다이제스트를 지킵니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

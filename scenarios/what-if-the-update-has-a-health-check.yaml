@@ -3,20 +3,18 @@ title: What if the update has a health check?
 question:
   en: >-
     The image needs five seconds until it listens. Three replicas are updated while requests arrive.
-    Do requests fail, and how long does the update take?
+    Do requests fail?
   ko: >-
-    이미지가 연결을 받기까지 5초가 걸립니다. 요청이 들어오는 동안 레플리카 3개를 업데이트합니다.
-    요청이 실패할까요? 업데이트는 얼마나 걸릴까요?
+    이미지가 연결을 받기까지 5초가 걸립니다. 요청이 들어오는 동안 레플리카 3개를 업데이트합니다. 요청이
+    실패할까요?
 measure: [requests, update]
 description:
   en: |
-    The image needs five seconds before it listens. Without a health check, a task joins the routing
-    mesh as soon as its process runs, and requests sent to it are refused. The update order start-first
-    does not prevent that.
+    A health check holds requests back until a new task can answer. Without one, even start-first
+    sends them too early.
   ko: >-
-    이 이미지는 요청을 받기까지 5초가 걸립니다. 헬스 체크가 없으면 프로세스가 실행되자마자 태스크가
-    라우팅 메시에 들어가고, 그 태스크로 가는 요청은 거부됩니다. start-first로는 해결되지
-    않습니다.
+    헬스 체크는 새 태스크가 응답할 수 있을 때까지 요청을 막아 줍니다. 없으면 start-first여도
+    요청이 너무 일찍 갑니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

@@ -2,19 +2,17 @@ version: 1
 title: What if a worker dies, and the others are full?
 question:
   en: >-
-    Six tasks reserve 3 GiB each, on workers with 8 GiB. One worker dies. Does web stay up, and do
-    all six run again?
+    Six tasks reserve 3 GiB each, on workers with 8 GiB. One worker dies. Do all six run again?
   ko: >-
-    태스크 6개가 각각 워커의 8 GiB 중 3 GiB를 예약했고 워커 한 대가 꺼집니다. web은 계속
-    동작하고, 6개 모두 다시 실행될까요?
-measure: [outage, tasks]
+    태스크 6개가 각각 워커의 8 GiB 중 3 GiB를 예약했고 워커 한 대가 꺼집니다. 6개 모두 다시
+    실행될까요?
+measure: [tasks, outage]
 description:
   en: |
-    Each task reserves 3 of a worker's 8 GiB, so a worker has room for two. Three workers are enough for six
-    tasks, until one of them fails.
+    A lost task needs a node with room for its reservation. Keep one worker more than the tasks
+    fill.
   ko: >-
-    태스크마다 워커의 8 GiB 중 3 GiB를 예약하므로 워커 하나에 둘이 들어갑니다. 태스크 여섯
-    개에는 워커 세 대면 충분하지만, 한 대에 장애가 나면 모자랍니다.
+    잃은 태스크에는 예약량이 들어갈 노드가 필요합니다. 태스크가 채우는 것보다 워커를 한 대 더 두세요.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

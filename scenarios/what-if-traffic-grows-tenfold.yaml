@@ -2,19 +2,18 @@ version: 1
 title: What if traffic grows tenfold?
 question:
   en: >-
-    A task handles one request at a time, in 100 ms. Today two tasks get 5 requests a second. If
-    they get 50, do requests fail, and does Swarm add tasks?
+    A task needs 100 ms for each request. Today two tasks get 5 requests a second. If they get 50,
+    do requests fail?
   ko: >-
-    태스크는 요청을 하나씩 100ms에 처리합니다. 지금은 태스크 2개가 초당 요청 5개를 받습니다.
-    요청이 열 배가 되면 실패할까요? 스웜은 태스크를 늘릴까요?
+    태스크는 요청을 하나씩 100ms에 처리합니다. 지금은 태스크 2개가 초당 요청 5개를 받습니다. 요청이
+    열 배가 되면 실패할까요?
 measure: [requests, tasks]
 description:
   en: |
-    A task handles one request at a time, in 100 ms. Two of them cope with 5 requests per second, but not
-    with 50. Swarm does not add replicas by itself.
+    Two tasks can answer 20 requests a second, but not 50. Swarm never adds replicas by itself.
   ko: >-
-    태스크는 요청을 한 번에 하나씩 100ms에 처리합니다. 태스크 둘로 초당 5건은 감당하지만 50건은
-    감당하지 못합니다. 스웜은 레플리카를 스스로 늘리지 않습니다.
+    태스크 둘은 초당 20건을 처리할 뿐, 50건은 감당하지 못합니다. 스웜은 레플리카를 스스로 늘리지
+    않습니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

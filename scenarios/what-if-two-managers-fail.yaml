@@ -2,21 +2,17 @@ version: 1
 title: What if two managers fail?
 question:
   en: >-
-    Two managers lose power, and then web is scaled from 2 to 6. Does it still answer, and is it
-    scaled?
+    Two managers lose power. Do the others keep the quorum that they need to scale web from 2 to 6?
   ko: >-
-    매니저 두 대가 꺼진 뒤 web을 2개에서 6개로 늘립니다. web은 계속 응답할까요? 레플리카는
-    늘어날까요?
+    매니저 두 대가 꺼집니다. 남은 매니저는 web을 2개에서 6개로 늘리는 데 필요한 쿼럼을 유지할까요?
 measure: [quorum, requests, tasks]
 description:
   en: |
-    A swarm needs a quorum, which is a majority of its managers. Three or four managers tolerate one
-    failure, and five tolerate two. Without a quorum, the swarm cannot be changed, but running tasks
-    keep serving.
+    Changes need a majority of the managers, so it takes five to survive two failures. Running tasks
+    serve on regardless.
   ko: >-
-    매니저는 과반수로 결정합니다. 세 대는 한 대를 잃어도 버티고, 네 대도 한 대까지만 버팁니다. 두
-    대를 잃고도 버티려면 다섯 대가 필요합니다. 과반수가 없으면 아무것도 바꿀 수 없지만, 실행 중인
-    것은 계속 응답합니다.
+    변경에는 매니저의 과반수가 필요하므로, 두 대를 잃고도 버티려면 다섯 대가 있어야 합니다. 실행 중인
+    태스크는 계속 응답합니다.
 
 cluster:
   managers: [{name: manager, count: 3, availability: drain}]
