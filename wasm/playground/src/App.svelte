@@ -12,6 +12,7 @@
   import { t } from "./messages";
   import Exits from "./narrator/Exits.svelte";
   import Narrator from "./narrator/Narrator.svelte";
+  import { marksOf } from "./narrator/tour";
   import { Planner } from "./picture/planner.svelte";
   import Stage from "./picture/Stage.svelte";
   import type Sheet from "./sheet/Sheet.svelte";
@@ -45,6 +46,10 @@
     if (reader) return reader.isTour ? "tour" : "page";
     return opened.stack && !isEmbedded ? "stack" : "free";
   });
+
+  /** In a lecture the pictures of an experiment take the place of the sheet, unless that explains a click. */
+  let isLecture = $derived(projector.isWhole && mode === "experiment" && !active.hasSelection && !active.visit);
+  let nextQuestion = $derived(isEmbedded ? undefined : experiment?.parts.questionAfter(opened.name));
 
   let terminal: Console | undefined = $state();
   let sheet: Sheet | undefined = $state();
@@ -138,7 +143,7 @@
 <svelte:window {onkeydown} />
 
 {#snippet left()}
-  <section class="cluster" aria-label={t.cluster}>
+  <section class="cluster" aria-label={t.cluster} data-marks={reader && marksOf(reader)}>
     {#if experiment}
       {#key experiment}<experiment.parts.Board {experiment} leave={() => opened.part(true)} />{/key}
     {:else}
@@ -173,7 +178,14 @@
 {/snippet}
 
 {#snippet right()}
-  <Narrator bind:this={narrator} {player} {reader} onlessons={() => opened.list()} />
+  <Narrator
+    bind:this={narrator}
+    {player}
+    {reader}
+    isFlat={isLecture || mode === "page" || (mode === "stack" && frame.cue !== null)}
+    onlessons={() => opened.list()}
+    onquestion={nextQuestion ? () => opened.open(nextQuestion) : undefined}
+  />
   {#await sheetPart then part}
     <part.default
       bind:this={sheet}
@@ -202,9 +214,9 @@
   data-fingerprint={active.frame?.fingerprint ?? ""}
 >
   {#if !isEmbedded}<Header {player} {opened} {title} bind:isAsking onhelp={() => (hasHelp = true)} />{/if}
-  <Frame {mode} {left} {right} />
+  <Frame {mode} {isLecture} {left} {right} />
 
-  {#if isSearching || experiment?.watched}
+  {#if isSearching || (experiment?.watched && !opened.stack)}
     {#await import("./search/Search.svelte") then { default: Search }}
       <Search {player} bind:isOpen={isSearching} leave={() => opened.part(true)} />
     {/await}
@@ -241,6 +253,13 @@
     display: flex;
     flex-direction: column;
     min-height: 0;
+  }
+  /* The first minute points at the marks that it explains. */
+  [data-marks="tasks"] :global(:is(.task, .client)),
+  [data-marks="slots"] :global(:is(.slots, .heartbeat)) {
+    outline: 3px solid var(--accent);
+    outline-offset: 1px;
+    border-radius: 4px;
   }
   .time {
     border-top: 1px solid var(--line);

@@ -30,7 +30,7 @@ async function press(page, button) {
 }
 
 await take("playground", "", async (page) => {
-  await press(page, page.getByRole("button", { name: "Drain swarm-worker2" }));
+  for (const name of ["Go on", "Go on", "Drain swarm-worker2"]) await press(page, page.getByRole("button", { name }));
   await page.locator(".page[data-playing=false][data-known=true]").waitFor();
   await press(page, page.getByRole("button", { name: "Go on" }));
   await page.locator(".messages i").first().waitFor();
@@ -80,7 +80,7 @@ async function compareVariants(page) {
 
   await choose(page, "Change web", "What if…", "web is spread by rack: from the start");
   await button(page, "+ Variant").click();
-  await page.getByLabel("Changes, as for --set").fill("web.replicas=3");
+  await page.getByLabel("Changes of your own").fill("web.replicas=3");
   await press(page, button(page, "Add"));
   await counted(page);
 }

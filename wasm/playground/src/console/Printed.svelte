@@ -5,6 +5,8 @@
   let { text }: { text: string } = $props();
 
   const LONG_WORD = /[^\s-]{26}/;
+  /** A long name, such as that of an image, may wrap between its parts. */
+  const partsOf = (cell: string) => (LONG_WORD.test(cell) ? cell.split(/(?<=[/:@._])/) : [cell]);
 
   let rows = $derived(cells(text));
 
@@ -34,9 +36,9 @@
     {#each rows as row, line (line)}<span class="cells">
         {#each row as cell, index (index)}<span
             data-heading={line > 0 && cell.trim() ? rows[0]?.[index]?.trim() : undefined}
-            class:long={LONG_WORD.test(cell)}
           >
-            {index + 1 < row.length ? cell : `${cell}\n`}
+            {#each partsOf(index + 1 < row.length ? cell : `${cell}\n`) as part, place (place)}{#if place > 0}<wbr
+                />{/if}{part}{/each}
           </span>{/each}
       </span>{/each}
   </span>{:else}{text}{/if}
@@ -57,10 +59,6 @@
   }
   .cells > span + span {
     padding-left: 1.5ch;
-  }
-  .cells > .long {
-    min-width: 14ch;
-    overflow-wrap: anywhere;
   }
   .table:global(.stacked) {
     display: block;

@@ -1,20 +1,20 @@
 /** The menu of scenarios, by topic. The first picture does not need it. */
 import titles from "virtual:titles";
 import { t } from "../messages";
+import { questionNames } from "./questions";
 
 export interface Entry {
   name: string;
   title: string;
 }
 
-const entry = (name: string): Entry => ({ name, title: t.titles[name] ?? titles[name] ?? name });
+export const entry = (name: string): Entry => ({ name, title: t.titles[name] ?? titles[name] ?? name });
 
 /** The groups of the menu, in order. */
 const TOPICS = {
   start:
     "playground machines first-cluster course scaling load-balancing visualizer rolling-update drain-and-return stack-deploy node-management",
-  experiments:
-    "what-if-two-managers-fail what-if-a-worker-dies-during-the-update what-if-a-node-dies what-if-the-node-is-drained-first what-if-there-is-no-spare-worker what-if-a-zone-is-lost what-if-the-database-is-pinned what-if-the-update-has-a-health-check what-if-more-tasks-are-updated-at-once what-if-the-image-is-bad what-if-the-new-version-answers-nobody what-if-traffic-grows-tenfold what-if-the-memory-limit-is-too-low what-if-nothing-reserves-memory what-if-the-registry-is-away",
+  experiments: questionNames.join(" "),
   nodes:
     "node-lost node-returns lost-for-good zone-lost engine-lost pause database-moves lost-disk slow-link certificate-ended",
   placement:

@@ -1,11 +1,11 @@
 <script lang="ts">
-  /** Above a picture: its variant, the odds, and the core's answer. */
-  import { sentences } from "../narrator/sentences";
-  import { fitText } from "../widgets/fit-text";
+  /** Above a picture: its variant, and what the stop says about it. At the end or on request, the odds and the answer. */
+  import { sentence } from "../narrator/sentences";
   import Prose from "../widgets/Prose.svelte";
   import type { Column } from "./column.svelte";
   import type { Experiment } from "./experiment.svelte";
   import Head from "./Head.svelte";
+  import { noteIn } from "./notes";
   import Spread from "./Spread.svelte";
   import { texts } from "./texts";
 
@@ -14,9 +14,10 @@
   const TONES: Record<string, string> = { "✓": "good", "!": "warning", "✗": "bad" };
 
   let { outcomes } = $derived(experiment);
-  let headline = $derived(sentences(outcomes.headline(column.index)));
+  let headline = $derived(outcomes.headline(column.index));
+  let note = $derived(noteIn(experiment, column));
   /** One run can be the lucky one, so an answer gets its sign and its colour only when all are counted. */
-  let mark = $derived(outcomes.isFinal && !column.isHidden ? outcomes.answer(column.index)?.mark : undefined);
+  let mark = $derived(outcomes.isFinal && column.isAnswered ? headline?.mark : undefined);
 </script>
 
 <div class="plate {TONES[mark ?? ''] ?? ''}">
@@ -24,23 +25,26 @@
     <Head {experiment} {column} {leave} />
     {#if mark}
       <Spread {experiment} {column} />
-    {:else if !column.isHidden && !outcomes.failure}
+    {:else if column.isAnswered && !outcomes.failure}
       <span class="counting clipped muted">{texts.counting}</span>
     {/if}
   </div>
 
-  <div class="headline" {@attach fitText}>
-    {#if column.isHidden}
-      <button class="answer muted" aria-label={texts.revealOne(column.name)} onclick={() => (column.isHidden = false)}>
+  <div class="headline">
+    {#if note}
+      <!-- Screen readers get the note from the narrator. -->
+      <strong class="note" aria-hidden="true"><Prose text={note} /></strong>
+    {:else if !column.isAnswered}
+      <button class="answer muted" aria-label={texts.revealOne(column.name)} onclick={() => column.reveal()}>
         {texts.guess}
       </button>
     {:else if headline && mark}
       <strong class="answer">
         <span role="img" aria-label={texts.marks[mark]}>{mark}</span>
-        <Prose text={headline} />
+        <Prose text={sentence(headline.clause)} />
       </strong>
     {:else if headline && !outcomes.isStale}
-      <span class="answer provisional">{texts.inOneRun} <Prose text={headline} /></span>
+      <span class="answer provisional">{texts.inOneRun} <Prose text={sentence(headline.clause)} /></span>
     {:else}
       <span class="answer muted">…</span>
     {/if}
@@ -78,17 +82,22 @@
   }
   .headline {
     display: flex;
-    /* On a laptop, this has room for three lines of the smallest letters. */
-    height: clamp(32px, 3.35vw, 86px);
-    overflow: hidden auto;
-    font-size: clamp(16px, 1.54vw, 40px);
+    /* Two lines of an answer and three of a note fit in, so that the pictures keep their size. */
+    min-height: 2.5em;
+    font-size: clamp(16px, 1.45vw, 40px);
     line-height: 1.15;
+    overflow-wrap: anywhere;
+  }
+  .note {
+    margin-block: auto;
+    font-size: clamp(14px, 2.2em / var(--columns), 1em);
+    line-height: 1.13;
   }
   .answer {
     margin-block: auto;
     padding: 0;
   }
-  strong {
+  strong.answer {
     color: var(--tone);
   }
   .provisional {
@@ -101,7 +110,7 @@
       padding: 1px 14px 0;
     }
     .headline {
-      height: 30px;
+      min-height: 30px;
     }
   }
 </style>

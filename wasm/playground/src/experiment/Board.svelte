@@ -33,6 +33,11 @@
     if (conclusion !== undefined) untrack(() => experiment.lead.extend(conclusion));
   });
 
+  $effect(() => {
+    void [experiment.lead.now, experiment.lead.isPlaying, experiment.playback];
+    untrack(() => experiment.follow());
+  });
+
   // The sheet explains a selected task or node, and so has to show its column.
   $effect(() => {
     const other = columns.find((column) => column.hasSelection && column !== experiment.active);
@@ -66,7 +71,7 @@
   }
 </script>
 
-<div class="board" aria-busy={outcomes.isStale}>
+<div class="board" aria-busy={outcomes.isStale} data-counted={outcomes.isFinal} style:--columns={columns.length}>
   {#each columns as column (column)}
     <section
       class="column"
@@ -93,15 +98,17 @@
   .board {
     flex: 1;
     display: grid;
-    grid: minmax(0, 1fr) / auto-flow minmax(0, 1fr);
-    gap: 1px;
+    grid: auto minmax(0, 1fr) / auto-flow minmax(0, 1fr);
+    gap: 0 1px;
     min-height: 0;
     background: var(--line-strong);
   }
   .column {
     position: relative;
-    display: flex;
-    flex-direction: column;
+    /* All answers are as high as the longest, so that the pictures share one plan. */
+    grid-row: span 2;
+    display: grid;
+    grid-template: subgrid / minmax(0, 1fr);
     background: var(--paper);
   }
   [role="alert"] {
@@ -122,10 +129,13 @@
     .board {
       display: flex;
       flex-direction: column;
+      row-gap: 1px;
       overflow: hidden auto;
     }
     .column {
       flex: 1 0 305px;
+      display: flex;
+      flex-direction: column;
     }
     .folded {
       flex: none;

@@ -13,7 +13,7 @@
   const CAVEATS = ["calls", "capacity", "unknown-tag", "well-known-image"];
 
   let { outcomes, columns } = $derived(experiment);
-  let result = $derived(outcomes.isFinal && !experiment.isHidden ? outcomes.result : null);
+  let result = $derived(outcomes.isFinal && columns.every((column) => column.isAnswered) ? outcomes.result : null);
   let caveats = $derived(result?.verdict.assumed.filter(({ kind }) => CAVEATS.includes(kind)) ?? []);
   let numbers = $derived(experiment.numbers.filter(({ variant }) => variant < columns.length));
   let failedCount = $derived(result?.variants.flatMap((variant) => variant.failed).length ?? 0);

@@ -59,4 +59,12 @@
     color: var(--accent);
     text-decoration: underline;
   }
+  /* A finger needs more room than the three dots. */
+  @media (max-width: 699.9px) {
+    .variant :global(.more) {
+      width: 44px;
+      height: 44px;
+      margin-block: -10px;
+    }
+  }
 </style>

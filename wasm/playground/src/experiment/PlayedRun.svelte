@@ -9,7 +9,7 @@
   let runCount = $derived(outcomes.result?.runs ?? 0);
 </script>
 
-{#if playback && outcomes.isFinal && runCount > 1 && !experiment.isHidden}
+{#if playback && outcomes.isFinal && runCount > 1 && experiment.columns.every((column) => column.isAnswered)}
   <p class="played muted">
     {texts.similarRuns(playback.similar_runs, runCount)}
     {#if playback.seed !== outcomes.chosenSeed && playback.similar_runs < runCount && !experiment.watched}

@@ -4,8 +4,8 @@
   import { t } from "../messages";
   import Prose from "../widgets/Prose.svelte";
   import type { Player } from "../simulation/player.svelte";
-  import { menu as topics } from "../examples/topics";
-  import { classroom } from "./classroom.svelte";
+  import { QUESTIONS, type QuestionGroup } from "../examples/questions";
+  import { entry } from "../examples/topics";
   import Offers from "./Offers.svelte";
   import Modal from "../widgets/Modal.svelte";
   import { reason, texts } from "./texts";
@@ -18,7 +18,6 @@
   }
   let { player, onchoose, onclose }: Props = $props();
 
-  const classics = topics.find(({ topic }) => topic === "experiments")?.entries ?? [];
   let typed = $state("");
   let failure = $state("");
 
@@ -34,22 +33,26 @@
 <Modal title={onchoose ? t.whatIf : texts.addVariant} {onclose}>
   <div class="halves">
     {#if onchoose}
-      <section>
-        <h3>{texts.classics}</h3>
-        <ul>
-          {#each classics as { name, title } (name)}
-            <li>
-              <button
-                onclick={() => {
-                  onchoose(name);
-                  onclose();
-                }}
-              >
-                {title}
-              </button>
-            </li>
-          {/each}
-        </ul>
+      <section class="groups">
+        {#each Object.entries(QUESTIONS) as [group, names] (group)}
+          <div>
+            <h3>{texts.groups[group as QuestionGroup]}</h3>
+            <ul>
+              {#each names.map(entry) as { name, title } (name)}
+                <li>
+                  <button
+                    onclick={() => {
+                      onchoose(name);
+                      onclose();
+                    }}
+                  >
+                    {title}
+                  </button>
+                </li>
+              {/each}
+            </ul>
+          </div>
+        {/each}
       </section>
     {/if}
     {#if !player.isLesson}
@@ -75,14 +78,6 @@
       </section>
     {/if}
   </div>
-  <label class="guess">
-    <input
-      type="checkbox"
-      checked={classroom.guessesFirst}
-      onchange={(event) => (classroom.guessesFirst = event.currentTarget.checked)}
-    />
-    {texts.guessFirst}
-  </label>
 </Modal>
 
 <style>
@@ -92,8 +87,17 @@
     gap: 0 2.5rem;
   }
   section {
-    flex: 1 1 22rem;
+    flex: 1 1 16rem;
     min-width: 0;
+  }
+  .groups {
+    flex: 3 1 40rem;
+    columns: 20rem 2;
+    column-gap: 2rem;
+  }
+  .groups > div {
+    display: flow-root;
+    break-inside: avoid;
   }
   h3 {
     color: var(--muted);
@@ -109,7 +113,7 @@
   li button {
     width: 100%;
     padding-block: 0.4rem;
-    font-size: 16px;
+    font-size: 15px;
     text-align: left;
   }
   form {
@@ -119,10 +123,6 @@
   }
   label {
     flex: 1;
-  }
-  .guess {
-    display: inline-block;
-    margin-top: 0.7rem;
   }
   form input {
     width: 100%;

@@ -26,6 +26,10 @@
   let steps = $derived(experiment.steps.slice(-COUNT_MAX));
   let current = $derived(steps.findLastIndex(({ line }) => line.at_ns <= lead.now));
   let isAllShared = $derived(steps.every((step) => step.columns.length === columns.length));
+  /** The notes of a plain scenario were never told as those of an experiment. */
+  let hasTexts = $derived(
+    written.question !== null || written.measure.length > 0 || written.notes.some(({ variant }) => variant !== null),
+  );
   let opened = $state<"texts" | "variant" | null>(null);
 
   const close = () => (opened = null);
@@ -99,7 +103,7 @@
 
   {#if view.variants.length > columns.length}<p class="muted" role="note">{texts.unseen(view.variants.length)}</p>{/if}
   <PlayedRun {experiment} />
-  {#if written.is_outdated && (written.question || written.notes.length > 0) && !watched}
+  {#if written.is_outdated && hasTexts && !watched}
     <p class="outdated muted">{texts.outdated}</p>
   {/if}
   <Causes {experiment} />

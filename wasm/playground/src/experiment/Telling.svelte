@@ -1,12 +1,14 @@
 <script lang="ts">
   /** What the narrator says in an experiment: its question, then each stop, and at last its conclusion. */
   import type { Message, PlaybackStop, StopComment } from "../core";
-  import { language } from "../messages";
+  import { clock } from "../messages/format";
   import Headline from "../narrator/Headline.svelte";
+  import { ruleText } from "../narrator/rules";
   import { lastStop, sentences } from "../narrator/sentences";
   import Prose from "../widgets/Prose.svelte";
   import type { Column } from "./column.svelte";
   import type { Experiment } from "./experiment.svelte";
+  import { notesInColumns } from "./notes";
   import { texts } from "./texts";
   import { translated } from "./written";
 
@@ -22,14 +24,10 @@
   }
 
   let { columns, lead, outcomes, playback } = $derived(experiment);
-  let stop = $derived(lastStop(playback?.stops ?? [], lead.now));
-  /** A step that was just typed has its stop a moment later. The one before would be taken for its effect. */
-  let isStopOld = $derived(
-    experiment.steps.some(({ line }) => (stop?.at_ns ?? 0) < line.at_ns && line.at_ns <= lead.now),
-  );
-  let isOver = $derived(playback !== null && lead.now >= playback.conclusion_ns);
+  let { stop, isOver } = $derived(experiment);
+  let hasBegun = $derived(isOver || lastStop(playback?.stops ?? [], lead.now) !== undefined);
   /** While the stops of a changed file are being found, the question would only flash up. */
-  let asks = $derived(experiment.isHidden || (playback ? !stop && !isOver : !outcomes.playback));
+  let asks = $derived(experiment.isHidden || (playback ? !hasBegun : !outcomes.playback));
 
   function namesOf(variants: number[]): string {
     const named = columns.filter(({ index }) => variants.includes(index));
@@ -55,9 +53,15 @@
     return passages.sort((a, b) => rank(a) - rank(b));
   }
 
+  let movedNotes = $derived(notesInColumns(experiment));
+  let passages = $derived(
+    stop ? passagesOf({ ...stop, comments: stop.comments.filter((comment) => !movedNotes.includes(comment)) }) : [],
+  );
+  let hasComments = $derived(passages.some(({ comments }) => comments.length > 0));
+
   /** Each answer once, with the columns that have it. */
   let answers = $derived.by(() => {
-    const answerOf = ({ index }: Column) => sentences(outcomes.headline(index));
+    const answerOf = ({ index }: Column) => sentences(outcomes.summary(index));
     return [...new Set(columns.map(answerOf))].map((text) => {
       const variants = columns.filter((column) => answerOf(column) === text).map(({ index }) => index);
       return { text, names: namesOf(variants) };
@@ -66,6 +70,7 @@
 </script>
 
 <div class="happened" aria-live="polite">
+  {#if experiment.isRecalling && !asks}<p class="small">{texts.recalled(clock(lead.now, 0))}</p>{/if}
   {#if asks}
     <p class="question"><Prose text={experiment.question} /></p>
   {:else if isOver && experiment.conclusion}
@@ -79,12 +84,12 @@
     {/each}
   {:else if isOver}
     <p class="small">{texts.counting}</p>
-  {:else if stop && !isStopOld}
-    {#each passagesOf(stop) as { names, swarm, events, comments } (names)}
+  {:else if stop}
+    {#each passages as { names, swarm, events, comments } (names)}
       <p>
         {#if names}<span class="small names">{names}:</span>{/if}
         {#each events as message, index (index)}
-          <span class="event" class:small={stop.comments.length > 0}><Headline player={swarm} {message} /></span>
+          <span class="event" class:small={hasComments}><Headline player={swarm} {message} /></span>
           <!-- eslint-disable-next-line svelte/no-useless-mustaches -- Svelte would drop a plain space here. -->
           {" "}
         {/each}
@@ -93,7 +98,7 @@
             {#if "note" in comment}
               <Prose text={translated(comment.note)} />
             {:else if "rule" in comment}
-              <Prose text={comment.rule[language] ?? comment.rule.en} />
+              <Prose text={ruleText(comment.rule, swarm)} />
             {:else}
               <Headline player={swarm} message={comment.cause} />
             {/if}
@@ -101,11 +106,15 @@
         {/each}
       </p>
     {/each}
+    {#if passages.length === 0}<p>{texts.compare}</p>{/if}
+    {#each movedNotes as { variants, text }, index (index)}
+      {#if "note" in text}<p class="hidden">{namesOf(variants)}: <Prose text={translated(text.note)} /></p>{/if}
+    {/each}
   {/if}
 </div>
 
 <style>
-  .happened p:not(:last-child) {
+  .happened p:has(+ p:not(.hidden)) {
     padding-bottom: 0.35em;
   }
   .small {

@@ -8,6 +8,8 @@ export class Column extends Player {
   name = $state("");
   /** Whether its outcome is still to be guessed. */
   isHidden = $state(false);
+  /** Whether the user has asked for its answer before the end of the run. */
+  isRevealed = $state(false);
 
   /** The moment for which a frame was last requested. */
   #followed: number | null = null;
@@ -18,6 +20,16 @@ export class Column extends Player {
     readonly index: number,
   ) {
     super(lead.clock);
+  }
+
+  /** Whether its answer is shown, and all that lies ahead on the timeline. */
+  get isAnswered() {
+    return !this.isHidden && (this.isRevealed || !this.lead.experiment?.isAsking);
+  }
+
+  reveal() {
+    this.isHidden = false;
+    this.isRevealed = true;
   }
 
   /** A console may still have questions after its column has gone. */

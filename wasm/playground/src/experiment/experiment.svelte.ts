@@ -8,9 +8,9 @@ import type { Entered } from "../simulation/terminal.svelte";
 import type { Ahead } from "../simulation/protocol";
 import { settled } from "../simulation/sim";
 import type { Halt } from "../simulation/clock.svelte";
-import { shownTitle } from "../examples/scenarios";
 import { frame } from "../frame/state.svelte";
-import { classroom } from "./classroom.svelte";
+import { first, shownTitle } from "../examples/scenarios";
+import { lastStop } from "../narrator/sentences";
 import { Column } from "./column.svelte";
 import { combinedEntry, combinedFuture, emptyAnswer, isWorthReading } from "./combined";
 import { nameWith, nounOf, shownName } from "./names";
@@ -30,6 +30,7 @@ export interface Parts {
   Telling: Component<{ experiment: Experiment }>;
   Details: Component<{ experiment: Experiment }>;
   Target: Component<{ experiment: Experiment; choosesLines: boolean }>;
+  questionAfter: (name: string) => string | undefined;
 }
 
 export class Experiment {
@@ -48,6 +49,10 @@ export class Experiment {
 
   /** Whether it goes to its opening as soon as that is known. */
   isCued = $state(false);
+  /** The latest moment that the clock has reached. */
+  reached = $state(0);
+  /** Whether the conclusion has taken the clock back to the moment at which the variants differ most. */
+  isRecalling = $state(false);
   readonly outcomes = new Outcomes();
 
   /** The runs that the columns play, with their stops; null until they are known. */
@@ -58,6 +63,20 @@ export class Experiment {
     const { opening_ns, stops, conclusion_ns } = this.playback;
     return [{ at_ns: opening_ns }, ...stops, { at_ns: conclusion_ns }];
   });
+
+  /** Whether the conclusion is told. */
+  isOver = $derived.by(
+    () => this.playback !== null && (this.isRecalling || this.lead.now >= this.playback.conclusion_ns),
+  );
+  /** The stop that is told. A step that was just typed has its stop a moment later, and none until then. */
+  stop = $derived.by(() => {
+    const { now } = this.lead;
+    const stop = this.isOver ? undefined : lastStop(this.playback?.stops ?? [], now);
+    const isOld = this.steps.some(({ line }) => (stop?.at_ns ?? 0) < line.at_ns && line.at_ns <= now);
+    return isOld ? undefined : stop;
+  });
+  /** Whether the answers are still held back: the run has begun at its question, and has not yet ended. */
+  isAsking = $state(false);
 
   steps = $derived(script(this.columns.map((column) => column.ahead)));
   isHidden = $derived(this.columns.some((column) => column.isHidden));
@@ -84,6 +103,7 @@ export class Experiment {
   #hasReplayed = false;
   /** Where the page has put the clock. A learner who moves it from there has started. */
   #restsAt = 0;
+  #openedAt = 0;
 
   /** `origin` is the file of the lead's own swarm, if the experiment is made from that. It waits there unchanged. */
   constructor(
@@ -127,6 +147,34 @@ export class Experiment {
     return this.outcomes.playback?.opening_ns ?? 0;
   }
 
+  /** Is called when the clock has moved, or the stops have become known. */
+  follow() {
+    const { lead, playback } = this;
+    this.reached = Math.max(this.reached, lead.now);
+    if (!playback) return;
+
+    const { stops, conclusion_ns, contrast_ns } = playback;
+    // Who opens an experiment in the middle of its run has come for what it shows there.
+    const hasBegunLater = this.#openedAt >= (stops[0]?.at_ns ?? Infinity);
+    if (hasBegunLater || lead.now >= conclusion_ns) this.isAsking = false;
+
+    if (lead.isPlaying || lead.now !== contrast_ns) this.isRecalling = false;
+    // A line that is typed at an earlier moment would drop those after it.
+    const hasLaterLines = this.columns.some(({ terminal }) => terminal.log.some(({ at }) => at > contrast_ns));
+    if (!lead.isPlaying && lead.now === conclusion_ns && contrast_ns < conclusion_ns && !hasLaterLines) {
+      this.isRecalling = true;
+      lead.clock.seek(contrast_ns);
+    }
+  }
+
+  /** Goes to the stop before. From the conclusion, that is the last one. */
+  goBack() {
+    const { lead, isRecalling, playback } = this;
+    this.isRecalling = false;
+    if (isRecalling) lead.clock.seek(playback?.stops.at(-1)?.at_ns ?? this.opening);
+    else if (lead.now > this.opening) lead.clock.goBack();
+  }
+
   cue() {
     this.isCued = true;
   }
@@ -153,8 +201,15 @@ export class Experiment {
 
   /** Shows the outcomes here, and plays how they come about. The file still hides them. */
   reveal() {
-    for (const column of this.columns) column.isHidden = false;
+    for (const column of this.columns) column.reveal();
     this.lead.isPlaying = true;
+  }
+
+  /** Shows a file for the first time. It asks its question before it answers. */
+  open(yaml: string, at: number) {
+    this.#openedAt = at;
+    this.isAsking = true;
+    return this.show(yaml, at);
   }
 
   /** Puts a file on the page. One without variants ends the experiment. Throws if it has errors. */
@@ -189,13 +244,12 @@ export class Experiment {
 
   /** Replaces the columns with those of a new view. What was revealed stays so, unless the class has to guess anew. */
   #setColumns(columns: Column[], view: ExperimentView) {
-    const hasGrown = columns.length > this.columns.length;
     const hasOtherCount = columns.length !== this.columns.length;
     const asksAnew = hasOtherCount || view.hides_outcomes !== this.view.hides_outcomes;
 
     for (const column of columns) {
       column.name = shownName(view.variants[column.index]?.name ?? "");
-      if (asksAnew) column.isHidden = view.hides_outcomes || (hasGrown && classroom.guessesFirst);
+      if (asksAnew) column.isHidden = view.hides_outcomes;
     }
 
     for (const removed of this.columns.slice(columns.length)) removed.close();
@@ -264,9 +318,11 @@ export class Experiment {
 
   /** Returns a file after some edits. An example loses its expectations as soon as its runs change. */
   #edited(yaml: string, edits: ExperimentEdit[]): Promise<string> {
-    const { example, sim } = this.lead;
+    const { sim } = this.lead;
+    // Free play goes on after the first minute and after a reload, where it is no longer known as an example.
+    const example = this.lead.example ?? first.yaml;
     const changesRuns = edits.some((edit) => "add" in edit || "share" in edit || "sessions" in edit);
-    return sim.ask("edit", yaml, changesRuns && example ? [{ drop_expectations_of: example }, ...edits] : edits);
+    return sim.ask("edit", yaml, changesRuns ? [{ drop_expectations_of: example }, ...edits] : edits);
   }
 
   end() {

@@ -1,6 +1,7 @@
 /** The ways into an experiment: a file, a "What if…", and a failure that "Break it" has found. */
 import { alert, withdraw } from "../frame/alerts.svelte";
 import type { ExperimentEdit, StoryView } from "../core";
+import { questionAfter } from "../examples/questions";
 import type { Player } from "../simulation/player.svelte";
 import Board from "./Board.svelte";
 import { Column } from "./column.svelte";
@@ -14,7 +15,7 @@ import { reason, texts } from "./texts";
 
 export { default as Questions } from "./Questions.svelte";
 
-const parts = { Board, Details, Script, Target, Telling };
+const parts = { Board, Details, Script, Target, Telling, questionAfter };
 
 /** The nodes of a story are away for a minute each. */
 const STORY_SPEED = 5;
@@ -23,7 +24,7 @@ const STORY_SPEED = 5;
 export async function open(lead: Player, yaml: string, at: number): Promise<boolean> {
   withdraw("experiment");
   try {
-    await new Experiment(lead, parts).show(yaml, at);
+    await new Experiment(lead, parts).open(yaml, at);
     return true;
   } catch (why) {
     lead.diagnostics = await lead.sim.ask("check", yaml);

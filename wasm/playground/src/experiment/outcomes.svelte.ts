@@ -71,8 +71,12 @@ export class Outcomes {
     return this.board?.answers.find(({ variants }) => variants.includes(variant));
   }
 
+  headline(variant: number) {
+    return this.board?.headlines[variant];
+  }
+
   /** Returns the sentences that answer the question for a variant. Without a measure, they name its worst harm. */
-  headline(variant: number): Message[] {
+  summary(variant: number): Message[] {
     const measured = this.result?.variants[variant]?.measured_answer;
     const answer = this.answer(variant);
     return measured ? [measured] : (answer?.headline.flatMap((index) => answer.sentences[index] ?? []) ?? []);

@@ -1,5 +1,6 @@
 /** The texts of experiments. */
 import type { FactTopic } from "../core";
+import type { QuestionGroup } from "../examples/questions";
 import { language } from "../messages";
 
 const en = {
@@ -37,10 +38,15 @@ const en = {
   undisturbed: "undisturbed",
   oneAfterAnother: "one thing follows another",
 
-  classics: "Classic questions",
+  groups: {
+    nodes: "When a node fails",
+    updates: "Updates",
+    managers: "Managers",
+    resources: "Load, memory and images",
+  } satisfies Record<QuestionGroup, string>,
   own: "Your own question",
   ownAbout: "Nodes, services and steps have a “What if…” of their own.",
-  changes: "Changes, as for --set",
+  changes: "Changes of your own, as NAME=VALUE",
   add: "Add",
   addVariant: "Add a variant",
   full: "The page shows four variants. Remove one first.",
@@ -66,9 +72,7 @@ const en = {
     apply: "Apply",
   },
   similarRuns: (count: number, total: number) =>
-    count === total
-      ? `All ${total} runs end like this one.`
-      : `In ${count} of ${total} runs, every variant ends as it does here.`,
+    count === total ? `All ${total} runs end like this one.` : `${count} of ${total} runs end like this one.`,
   backToOwn: "A typed line goes to the file’s own run, so the columns now play that one.",
   playChosen: "Play a usual run",
   playOwn: "Play the file’s run",
@@ -109,7 +113,6 @@ const en = {
   failed: (count: number) => (count === 1 ? "1 check fails" : `${count} checks fail`),
   cutShort: "not all is known",
   hide: "Hide outcomes",
-  guessFirst: "Let the class guess first: open experiments with their outcomes hidden",
   guess: "Your guess?",
   revealOne: (name: string) => `Your guess? Reveal “${name}”`,
 
@@ -123,6 +126,8 @@ const en = {
   newVariant: "+ Variant",
   runsInAll: "a line typed here runs in every variant",
   runsIn: (name: string) => `a line typed here runs only in “${name}”`,
+  compare: "Compare the variants.",
+  recalled: (when: string) => `Back at ${when}, where the variants differ most`,
   inOneRun: "So far, in one run:",
   /** The worst thing in a run, as the word on its chip. */
   topics: {
@@ -180,10 +185,10 @@ export const ko: typeof en = {
   undisturbed: "장애 없음",
   oneAfterAnother: "작업이 이어지면",
 
-  classics: "자주 묻는 질문",
+  groups: { nodes: "노드 장애", updates: "업데이트", managers: "매니저", resources: "부하, 메모리, 이미지" },
   own: "직접 질문하기",
   ownAbout: "노드와 서비스, 단계에도 각각 ‘만약에…’가 있습니다.",
-  changes: "변경 내용(--set과 같은 형식)",
+  changes: "직접 쓰는 변경 내용(이름=값)",
   add: "추가",
   addVariant: "경우 추가",
   full: "경우는 네 개까지 보여 줍니다. 먼저 하나를 삭제하세요.",
@@ -251,7 +256,6 @@ export const ko: typeof en = {
   failed: (count) => `검사 ${count}개 실패`,
   cutShort: "일부는 알 수 없음",
   hide: "결과 숨기기",
-  guessFirst: "학생들이 먼저 예상하도록 결과를 숨긴 채로 실험 열기",
   guess: "어떻게 될까요?",
   revealOne: (name) => `어떻게 될까요? ‘${name}’ 공개`,
 
@@ -265,6 +269,8 @@ export const ko: typeof en = {
   newVariant: "+ 경우",
   runsInAll: "여기에 입력한 명령은 모든 경우에서 실행됩니다",
   runsIn: (name) => `여기에 입력한 명령은 ‘${name}’에서만 실행됩니다`,
+  compare: "각 경우를 비교해 보세요.",
+  recalled: (when) => `차이가 가장 큰 ${when} 시점`,
   inOneRun: "한 번 실행한 잠정 결과:",
   topics: {
     data: "데이터 유실",

@@ -6,10 +6,12 @@
 
   interface Props {
     mode: Mode;
+    /** Whether the sentence stands under the picture, and the sheet is put away. */
+    isLecture: boolean;
     left: Snippet;
     right: Snippet;
   }
-  let { mode, left, right }: Props = $props();
+  let { mode, isLecture, left, right }: Props = $props();
 
   /** The sheet's share of the width in percent: usually, for a lesson, and for a file or a long text. */
   const SHARES = { usual: 26, lesson: 34, wide: 50 };
@@ -27,10 +29,14 @@
   });
 </script>
 
-<main class:covered={isCovered} class:drawer={frame.isDrawerOpen} style:--share="{share}%">
+<main class:covered={isCovered} class:lecture={isLecture} class:drawer={frame.isDrawerOpen} style:--share="{share}%">
   <div class="left-side">{@render left()}</div>
   <div class="right-side">{@render right()}</div>
-  {#if mode !== "tour"}<Edge {share} least={SHARES.usual} onchange={(wanted) => (dragged = wanted)} />{/if}
+  {#if mode !== "tour" && !isLecture}<Edge
+      {share}
+      least={SHARES.usual}
+      onchange={(wanted) => (dragged = wanted)}
+    />{/if}
 </main>
 
 <style>
@@ -61,6 +67,47 @@
   :global(.whole) main :global(.work),
   :global(.figure) main :global(:is(.time, .work, .sheet)) {
     display: none;
+  }
+
+  .lecture {
+    grid-template: minmax(0, 1fr) auto / minmax(0, 1fr);
+  }
+  .lecture .right-side {
+    box-shadow: 0 -1px var(--line);
+  }
+  .lecture :global(:is(.sheet, .board .more)) {
+    display: none;
+  }
+  /* On a projector of 1920 pixels, no letter has less than 24 of them. */
+  @media (min-width: 1100px) {
+    .lecture :global {
+      .narrator.flat .sentence {
+        height: 14vh;
+        font-size: 1.8vw;
+      }
+      .narrator.flat .steps {
+        grid-template: 4vw 0 / 23% minmax(0, 1fr);
+        margin-block: auto;
+      }
+      .steps button,
+      .plate .names,
+      .plate .names *,
+      .plate .note {
+        font-size: 1.3vw;
+      }
+      .steps code {
+        display: none;
+      }
+      .plate .names {
+        height: 2vw;
+      }
+    }
+  }
+  @media (min-width: 1800px) {
+    :global(.whole:has(.lecture) header),
+    .lecture :global(.timeline) {
+      zoom: 2;
+    }
   }
 
   @media (max-width: 699.9px) {

@@ -4,7 +4,7 @@
   import { untrack } from "svelte";
   import type { Course } from "./course.svelte";
   import { clock } from "../messages/format";
-  import { t, words } from "../messages";
+  import { t } from "../messages";
   import type { Player } from "../simulation/player.svelte";
   import Article from "../pages/Article.svelte";
   import Commands from "./Commands.svelte";
@@ -25,9 +25,6 @@
     onlist: () => void;
   }
   let { course, player, prefill, focus, onopen, onlist }: Props = $props();
-
-  /** The large sentence has room for goals of so many words in all. */
-  const GOAL_WORDS_MAX = 16;
 
   let lesson = $derived(course.current);
   /** An earlier revision stands in the chapter of the newest. */
@@ -96,19 +93,7 @@
     return { ...step(texts.solution, () => course.showSolution()), isDisabled: hasSolution };
   }
 
-  /** One goal never stands for all, since the shortest way to it can make another one impossible. */
-  function goalSentence(): string {
-    const goals = (lesson?.goals ?? []).map((goal) => words(goal.text, goal.message));
-    const [first] = goals;
-    if (first === undefined) return texts.open;
-    if (goals.length === 1) return texts.nextGoal(first);
-
-    const wordCount = (count: number) => goals.slice(0, count).join(" ").split(" ").length;
-    const shown = goals.filter((_, index) => index === 0 || wordCount(index + 1) <= GOAL_WORDS_MAX);
-    return texts.allGoals(shown.join(". "), goals.length - shown.length);
-  }
-
-  /** A lesson has no narrator, because what happens and why is its exercise. Its sentence names the goals. */
+  /** A lesson has no narrator, because what happens and why is its exercise. Its sentence is the task, or what a try lacks. */
   function cue(): Cue {
     if (course.demo) return { sentence: texts.showing, step: step(texts.shown, () => course.endShow()) };
     if (course.isAsking) return questionCue();
@@ -122,7 +107,10 @@
       };
     }
 
-    return { sentence: goalSentence(), step: helpStep() };
+    // A line that only looks at the swarm is no try.
+    const hasTried = (player.history?.undoCount ?? 0) > 0;
+    const diagnosis = hasTried && missed ? (missed.differences?.[0] ?? missed.why) : "";
+    return { sentence: diagnosis || (lesson?.task ?? ""), step: helpStep() };
   }
 
   $effect(() => {

@@ -46,9 +46,6 @@ const en = {
   undo: "Undo",
   solved: "Solved",
   allReached: "You have reached every goal.",
-  nextGoal: (goal: string) => `Your goal: ${goal}`,
-  allGoals: (goals: string, moreCount: number) =>
-    `Your goals: ${goals}.${moreCount > 0 ? ` And ${moreCount} more below.` : ""}`,
   account: "What happened",
   ahead: "still to come",
   next: (lesson: string) => `Next: ${lesson}`,
@@ -128,8 +125,6 @@ export const ko: typeof en = {
   raceLost: "시간이 다 되었습니다.",
   open: "아직 해결되지 않았습니다",
   allReached: "모든 목표를 달성했습니다.",
-  nextGoal: (goal) => `목표: ${goal}`,
-  allGoals: (goals, moreCount) => `목표: ${goals}${moreCount > 0 ? ` 외 ${moreCount}개` : ""}`,
   lost: "이대로는 해결할 수 없습니다",
   lostAbout: "되돌릴 수 없는 일이 일어났습니다. 실행 취소를 누르면 그 전으로 돌아갑니다.",
   undo: "실행 취소",

@@ -205,6 +205,7 @@ export const en = {
     name: "Narrator",
     next: "Go on",
     again: "Watch again",
+    nextQuestion: "Next question",
     through: "Play through",
     runBlock: (number: number) => `Go on with block ${number}`,
     choose: (value: string) => `Go on with ${value}`,

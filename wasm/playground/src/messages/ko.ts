@@ -285,6 +285,7 @@ export const ko: Messages = {
     name: "해설",
     next: "계속",
     again: "다시 보기",
+    nextQuestion: "다음 질문",
     through: "멈추지 않기",
     runBlock: (number) => `블록 ${number} 진행`,
     choose: (value) => `${value} 선택 후 진행`,

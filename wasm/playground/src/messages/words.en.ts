@@ -20,9 +20,11 @@ function reworded({ code, args }: Message): string | undefined {
   return PLAINER[code];
 }
 
-/** A single manager is neither "the managers" nor "the leader". These verbs are the same in the singular. */
+/** A single manager is neither "the managers" nor "the leader". In the past tense, its verbs stay as they are. */
 export const forOneManager = (sentence: string) =>
-  sentence.replace(/\b(the) (?:managers|leader)(?= (told|heard|marked|gave|paused|began|learned)\b)/gi, "$1 manager");
+  sentence
+    .replace(/\b(the) (?:managers|leader)(?= (told|heard|marked|gave|paused|began|learned)\b)/gi, "$1 manager")
+    .replace(/\b(the) managers notice\b/gi, "$1 manager notices");
 
 const isMessage = (value: unknown): value is Message => typeof value === "object" && value !== null && "code" in value;
 

@@ -10,7 +10,15 @@
   import Sentence from "./Sentence.svelte";
   import Steps from "./Steps.svelte";
 
-  let { player, reader, onlessons }: { player: Player; reader: Reader | null; onlessons: () => void } = $props();
+  interface Props {
+    player: Player;
+    reader: Reader | null;
+    /** Whether the button stands beside the sentence, which leaves the height to a long text or to the picture. */
+    isFlat: boolean;
+    onlessons: () => void;
+    onquestion: (() => void) | undefined;
+  }
+  let { player, reader, isFlat, onlessons, onquestion }: Props = $props();
 
   let isUntouched = $derived(player.terminal.log.length === 0);
 
@@ -26,7 +34,7 @@
   export const goBack = () => steps?.goBack();
 </script>
 
-<section class="narrator" aria-label={t.narrator.name}>
+<section class="narrator" class:flat={isFlat} aria-label={t.narrator.name}>
   <div class="sentence" {@attach fitText}>
     <div>
       {#if frame.cue}
@@ -39,7 +47,7 @@
       {/if}
     </div>
   </div>
-  <Steps bind:this={steps} {player} {reader} {hasMore} {onlessons} />
+  <Steps bind:this={steps} {player} {reader} {hasMore} {onlessons} {onquestion} />
 </section>
 
 <style>
@@ -63,12 +71,32 @@
   .sentence :global(p) {
     margin: 0;
   }
+  @media (min-width: 1100px) {
+    .flat {
+      display: grid;
+      grid-template-columns: minmax(0, 1fr) auto;
+      align-items: start;
+      column-gap: var(--inset);
+    }
+    .flat .sentence {
+      height: calc(3.3rem + 34px);
+      margin-block: 4px;
+      font-size: 1.2rem;
+      line-height: 1.25;
+    }
+    .flat :global(.steps) {
+      margin-top: 8px;
+    }
+  }
   @media (max-width: 699.9px) {
     .narrator {
       background: var(--raised);
     }
     .sentence {
-      height: 72px;
+      /* The button is at the foot of the screen, so the text can take its height from the picture. */
+      height: auto;
+      min-height: 72px;
+      max-height: 40vh;
       margin-block: 2px;
       font-size: 16px;
     }

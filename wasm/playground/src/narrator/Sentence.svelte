@@ -1,13 +1,15 @@
 <script lang="ts">
   /** What the narrator says. A line that teaches is the large one, and what has just happened then stands small beside it. */
   import { first, shownTitle } from "../examples/scenarios";
-  import { eventText, language, t } from "../messages";
+  import { eventText, t } from "../messages";
   import Content from "../pages/Content.svelte";
   import type { Reader } from "../pages/reader.svelte";
   import type { Player } from "../simulation/player.svelte";
   import Prose from "../widgets/Prose.svelte";
   import Headline from "./Headline.svelte";
+  import { ruleText } from "./rules";
   import { noteAt } from "./sentences";
+  import { paragraphsOf } from "./tour";
 
   let { player, reader, hasMore }: { player: Player; reader: Reader | null; hasMore: boolean } = $props();
 
@@ -24,9 +26,8 @@
   let lead = $derived.by(() => {
     if (!tour || hasMore) return [];
 
-    const { content, blocks } = tour.page;
-    const placeOf = (block: number) => content.findIndex(({ tag, number }) => tag === "block" && number === block);
-    return content.slice(placeOf(tour.next - 1) + 1, tour.next < blocks.length ? placeOf(tour.next) : undefined);
+    const paragraphs = paragraphsOf(tour);
+    return paragraphs.slice(0, tour.paragraph + 1).slice(-1);
   });
 
   /** What is said while only the setting has been built. How it was built is no news. */
@@ -41,7 +42,8 @@
   /** The author's note on the step that has led here. It need not hold once the user has changed the run. */
   let note = $derived(isUntouched ? noteAt(player.lines, player.stops, player.frame?.now ?? 0) : undefined);
 
-  let headline = $derived(opening ? undefined : stop?.headline);
+  /** A later paragraph of the first minute looks ahead, and no longer back. */
+  let headline = $derived(opening || (lead.length > 0 && tour?.paragraph) ? undefined : stop?.headline);
 
   /** A rule is said at the first stop that has it. */
   let rule = $derived.by(() => {
@@ -66,7 +68,7 @@
 {:else if note}
   <p><Prose text={eventText(note)} /></p>
 {:else if rule}
-  <p><Prose text={rule[language] ?? rule.en} /></p>
+  <p><Prose text={ruleText(rule, player)} /></p>
 {/if}
 
 <style>

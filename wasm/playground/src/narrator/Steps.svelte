@@ -8,6 +8,7 @@
   import { linesOf, type Reader } from "../pages/reader.svelte";
   import type { Player } from "../simulation/player.svelte";
   import { first } from "../examples/scenarios";
+  import { paragraphsOf } from "./tour";
   import { painted } from "../simulation/sim";
 
   interface Props {
@@ -15,10 +16,11 @@
     reader: Reader | null;
     /** Whether the run has more to show before the next block of a page, or before an offer. */
     hasMore: boolean;
-
     onlessons: () => void;
+    /** Opens the next question, if one follows the open experiment. */
+    onquestion: (() => void) | undefined;
   }
-  let { player, reader, hasMore, onlessons }: Props = $props();
+  let { player, reader, hasMore, onlessons, onquestion }: Props = $props();
 
   /** A longer label has smaller letters, and may take two lines. */
   const SHORT_LABEL_LENGTH = 20;
@@ -26,6 +28,7 @@
   let { experiment } = $derived(player);
   let { nextStop } = $derived(player.clock);
   let tour = $derived(reader?.isTour ? reader : null);
+  let lastParagraph = $derived(tour ? paragraphsOf(tour).length - 1 : 0);
   let block = $derived(reader?.page.blocks[reader.next]);
 
   /** The first picture does not need the offers. */
@@ -65,10 +68,16 @@
     if (player.isLesson) return { label: t.narrator.next, act: () => undefined, isDisabled: true };
     if (experiment?.isHidden) return { label: t.frame.reveal, act: () => experiment.reveal() };
 
+    const again = { label: t.narrator.again, act: watchAgain, isOffer: true };
+    if (experiment?.isOver)
+      return onquestion ? { label: t.narrator.nextQuestion, act: onquestion, isOffer: true } : again;
+
     const isOfferDue =
       offer && (offer.isUrgent || preferences.playsThrough || (!nextStop && player.terminal.log.length === 0));
     if ((hasMore && !isOfferDue) || awaitsOffer || (!reader && !proposal))
       return { label: t.narrator.next, act: () => player.clock.goOn() };
+
+    if (tour && tour.paragraph < lastParagraph) return { label: t.narrator.next, act: () => (tour.paragraph += 1) };
 
     if (reader?.asking?.isOpen) {
       const { block: index, choice } = reader.asking;
@@ -89,7 +98,7 @@
 
     if (tour && !isFigure) return { label: t.tour.lessons, act: onlessons, isOffer: true };
     if (offer) return { ...offer, act: () => perform(player, offer.line), isOffer: true };
-    return { label: t.narrator.again, act: watchAgain, isOffer: true };
+    return again;
   });
 
   async function act() {
@@ -99,19 +108,25 @@
   }
 
   export function goOn() {
-    if (step.isOffer) player.clock.goOn();
-    else void act();
+    if (!step.isOffer) void act();
+    else if (!experiment?.isRecalling) player.clock.goOn();
   }
 
   /** Goes to the stop before. At the start of a block, that takes the block back. */
   export function goBack() {
+    if (experiment) return experiment.goBack();
+    if (tour && !hasMore && Math.min(tour.paragraph, lastParagraph) > 0) {
+      tour.paragraph = Math.min(tour.paragraph, lastParagraph) - 1;
+      return;
+    }
+
     const run = reader?.runs.at(-1);
     const began = run && player.terminal.log[run.start]?.at;
     // Lines that were typed after a block would be lost with it.
     const isLast = run?.end === player.terminal.log.length;
     if (run && isLast && began !== undefined && (player.clock.previousStop?.at_ns ?? -1) <= began)
       void reader?.rewind(run.block);
-    else if (!experiment || player.now > experiment.opening) player.clock.goBack();
+    else player.clock.goBack();
   }
 
   let button: HTMLElement | undefined = $state();
@@ -133,7 +148,7 @@
   {/if}
   <button
     class="outlined"
-    disabled={frame.cue !== null || tour?.next === 0}
+    disabled={frame.cue !== null || (tour?.next === 0 && tour.paragraph === 0)}
     onclick={goBack}
     aria-keyshortcuts="ArrowLeft"
   >

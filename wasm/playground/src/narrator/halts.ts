@@ -1,6 +1,6 @@
 /** Chooses the stops at which the clock waits for the learner. The narrator says the others in passing. */
 import type { Line, Message, NarratorStop } from "../core";
-import { clausesOf } from "./sentences";
+import { clausesOf, lastStop } from "./sentences";
 
 /** What every start of a task brings. */
 const ROUTINE: Message["code"][] = [
@@ -11,6 +11,14 @@ const ROUTINE: Message["code"][] = [
 ];
 const SETUP: Message["code"][] = [...ROUTINE, "narration.created"];
 const BATCH: Message["code"][] = [...ROUTINE, "narration.replaced", "narration.told_to_stop"];
+/** What the loss of each node brings. */
+const LOSS: Message["code"][] = [
+  ...ROUTINE,
+  "narration.timed_out",
+  "narration.given_up",
+  "narration.unplaced",
+  "narration.replaced",
+];
 
 const saysOnly = (stop: NarratorStop, codes: Message["code"][]) =>
   clausesOf(stop.headline).every(({ code }) => codes.includes(code));
@@ -51,4 +59,33 @@ function withoutRepeatedBatches(stops: NarratorStop[]): NarratorStop[] {
   return kept;
 }
 
-export const haltsAmong = (stops: NarratorStop[], lines: Line[]) => withoutRepeatedBatches(withoutSetup(stops, lines));
+/**
+ * The nodes of one failure are marked as down one by one, and the tasks of each are then replaced. From the second node
+ * on, the clock waits only for a kind of event that is new since the last step.
+ */
+function withoutRepeatedLosses(stops: NarratorStop[], lines: Line[]): NarratorStop[] {
+  const steps = lines.filter(({ kind }) => kind === "fault" || kind === "command");
+  const toldKinds = new Set<Message["code"]>();
+  let lossCount = 0;
+  let stepAt: number | undefined;
+
+  return stops.filter((stop) => {
+    const lastStepAt = lastStop(steps, stop.at_ns)?.at_ns;
+    if (lastStepAt !== stepAt) {
+      stepAt = lastStepAt;
+      lossCount = 0;
+      toldKinds.clear();
+    }
+    if (mentions(stop, "narration.timed_out")) lossCount += 1;
+
+    const kinds = clausesOf(stop.headline).map(({ code }) =>
+      code === "narration.assigned_many" ? "narration.assigned" : code,
+    );
+    const isRepeated = lossCount > 1 && saysOnly(stop, LOSS) && kinds.every((kind) => toldKinds.has(kind));
+    for (const kind of kinds) toldKinds.add(kind);
+    return !isRepeated || stop === stops.at(-1);
+  });
+}
+
+export const haltsAmong = (stops: NarratorStop[], lines: Line[]) =>
+  withoutRepeatedLosses(withoutRepeatedBatches(withoutSetup(stops, lines)), lines);

@@ -80,6 +80,8 @@ export class Reader {
   readonly isTour: boolean;
 
   #runs = $state.raw<Run[]>([]);
+  /** How many paragraphs the first minute has said before a block. */
+  #said = $state.raw({ block: 0, count: 0 });
 
   constructor(
     readonly player: Player,
@@ -101,6 +103,15 @@ export class Reader {
   /** The index of the block that is to run next. */
   get next(): number {
     return (this.runs.at(-1)?.block ?? -1) + 1;
+  }
+
+  /** Which of the paragraphs before the next block the first minute says. */
+  get paragraph(): number {
+    return this.#said.block === this.next ? this.#said.count : 0;
+  }
+
+  set paragraph(count: number) {
+    this.#said = { block: this.next, count };
   }
 
   /** The index of the block whose effects the picture shows. It is an earlier one while the run is watched again. */
@@ -255,6 +266,8 @@ export class Reader {
       player.clock.pause();
       await player.load(this.yaml, at);
       await this.resume({ log: log.slice(0, start), runs }, at);
+      // The first minute returns to the question that the block has answered.
+      this.paragraph = Infinity;
       player.changes += 1;
       player.isPlaying = this.isTour;
     });

@@ -50,7 +50,6 @@ const en = {
   preparation:
     "On your own cluster, label the node before you deploy this. The command guesses the name of the stack, and takes the node where the task runs now, the wrong one if it has left its data:",
   firstDeployment: "On a first deployment, replace `$(…)` with the name of the node that should keep the data.",
-  watched: "Finding:",
   showMinor: (count: number) => (count === 1 ? "1 minor finding" : `${count} minor findings`),
   showMore: (count: number) => `Show ${count} more`,
   byRequirement: (count: number) => `All ${count} requirements, and what helps`,
@@ -149,7 +148,6 @@ export const ko: typeof en = {
   preparation:
     "실제 클러스터에서는 배포 전에 노드에 레이블을 붙이세요. 이 명령은 스택 이름을 추측하고 태스크가 지금 실행 중인 노드를 고르므로, 태스크가 이미 데이터를 떠났다면 잘못된 노드입니다:",
   firstDeployment: "처음 배포할 때는 `$(…)` 대신 데이터를 보관할 노드의 이름을 쓰세요.",
-  watched: "발견한 문제:",
   showMinor: (count) => `사소한 문제 ${count}개`,
   showMore: (count) => `${count}개 더 보기`,
   byRequirement: (count) => `요구 사항 ${count}개 전체와 대책`,

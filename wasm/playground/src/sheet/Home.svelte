@@ -35,15 +35,29 @@
     />
   {/await}
 {:else if experiment}
-  {#each only(experiment) as shown (shown)}<shown.parts.Script experiment={shown} {onsearch} />{/each}
+  {#each only(experiment) as shown (shown)}<shown.parts.Script
+      experiment={shown}
+      onsearch={stack ? () => shown.back() : onsearch}
+    />{/each}
 {:else if reader}
   {#await import("../pages/Page.svelte") then { default: Page }}
     {#each only(reader) as shown (shown)}<Page reader={shown} {prefill} onclose={() => opened.closePage()} />{/each}
   {/await}
-{:else if stack}
+{/if}
+
+<!-- The findings are kept while one of them is watched. -->
+{#if stack && !course?.current && !reader}
   {#await import("../stack/Review.svelte") then { default: Review }}
     {#each only(stack) as shown (shown)}
-      <Review stack={shown} {player} isInView={isShown} onclose={() => opened.part(true)} />
+      <div hidden={experiment !== null}>
+        <Review stack={shown} {player} isInView={isShown && !experiment} onclose={() => opened.part(true)} />
+      </div>
     {/each}
   {/await}
 {/if}
+
+<style>
+  div {
+    display: contents;
+  }
+</style>

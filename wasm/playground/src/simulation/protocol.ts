@@ -210,6 +210,8 @@ export interface Questions {
   likelyStack(files: string[], at: number): string | undefined;
   /** The run in which a way broke a promise, and when something went wrong in it. */
   foundRun(promise: number, way: number): { yaml: string; at: number };
+  /** A run with the same failure after all services have settled, if it does its harm then too. */
+  settledRun(promise: number, way: number): { yaml: string; at: number } | null;
   /** The variants of a scenario, each as a plain one. */
   variants(yaml: string): ExperimentView;
   /** The question, the measure, the notes and the conclusion of an experiment. */

@@ -47,6 +47,10 @@ export const searchQuestions = {
     yaml: runs.scenario(promise, way) ?? "",
     at: Number(runs.beginsNs(promise, way) ?? 0),
   }),
+  settledRun(promise, way) {
+    const run = JSON.parse(runs.settledRun(promise, way)) as [string, number] | null;
+    return run && { yaml: run[0], at: run[1] };
+  },
   clientRemedy: (promise) => JSON.parse(runs.clientRemedy(promise)),
   remedies: () => JSON.parse(runs.remedies()),
   foundStories: () => JSON.parse(stories.finish()),

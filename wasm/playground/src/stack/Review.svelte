@@ -4,7 +4,7 @@
   import type { FindingView } from "../core";
   import { create, type Handle } from "../sheet/files/editor";
   import type { Named } from "../works/files";
-  import { t } from "../messages";
+  import { t, words } from "../messages";
   import { sentence } from "../narrator/sentences";
   import Prose from "../widgets/Prose.svelte";
   import type { Player } from "../simulation/player.svelte";
@@ -32,8 +32,6 @@
 
   /** A check begins when the text has not changed for so long. */
   const PAUSE_MS = 250;
-  /** A finding is played from this long before its failure. */
-  const LEAD_NS = 1e9;
 
   let chosen = $state("");
   let file = $derived(stack.files.find(({ name }) => name === chosen) ?? stack.files[0] ?? { name: "", text: "" });
@@ -45,8 +43,6 @@
   let isWatching = $derived(pane === "cluster");
   /** The fix that was applied last. It is shown until the next edit. */
   let applied = $state.raw<{ before: Named[]; after: Named[]; fixed: Record<string, string> }>();
-  /** The sentence of the finding whose run the cluster plays. */
-  let watched = $state("");
   /** The command that the fix which was applied last needs on a real cluster. */
   let preparation = $state("");
 
@@ -71,11 +67,10 @@
   const count = (severity: string) =>
     linted?.lint?.findings.filter((view) => severityOf(view) === severity).length ?? 0;
 
-  const play = (yaml: string, at: number, finding = "") =>
+  const play = (yaml: string) =>
     player.inTurn(async () => {
-      watched = finding;
       player.clock.pause();
-      if (await player.open(yaml, at)) player.isPlaying = isWatching;
+      if (await player.open(yaml)) player.isPlaying = isWatching;
     });
 
   function startCheck(files: Named[]): StackCheck {
@@ -85,7 +80,7 @@
 
     return new StackCheck(files, (yaml) => {
       stack.deployed = files;
-      if (isNew) void play(yaml, 0).then(() => (player.changes += 1));
+      if (isNew) void play(yaml).then(() => (player.changes += 1));
     });
   }
 
@@ -167,10 +162,20 @@
     return () => (frame.cue = null);
   });
 
-  function watch({ finding }: FindingView) {
-    const run = current?.runs.get(finding.id);
-    pane = "cluster";
-    if (run) void play(run.yaml, Math.max(0, run.at - LEAD_NS), sentence(finding.message));
+  async function watch({ finding: { id, message } }: FindingView) {
+    const run = current?.runs.get(id);
+    if (!current || !run) return;
+
+    const { baseline } = current;
+    const failure = message.code === "finding.after" ? message.args.failure : undefined;
+    const experiments = await import("../experiment");
+    await experiments.watch(
+      player,
+      baseline,
+      run.yaml,
+      run.at,
+      failure ? words(failure.text, failure) : texts.thisFailure,
+    );
   }
 
   async function apply({ fixed_files: fixed, finding }: FindingView) {
@@ -224,7 +229,6 @@
       ></progress>{/if}
   </div>
   {#if isWatching}
-    {#if watched}<p class="watched"><strong>{texts.watched}</strong> <Prose text={watched} /></p>{/if}
     <div class="leaf"><Remarks {player} isBrief={false} /></div>
   {:else}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
@@ -309,12 +313,6 @@
   .list {
     position: relative;
     padding: 0 1.25rem 1rem;
-    overflow-wrap: anywhere;
-  }
-  .watched {
-    margin: 0;
-    padding: 0.25rem 1.1rem;
-    background: var(--wash);
     overflow-wrap: anywhere;
   }
 

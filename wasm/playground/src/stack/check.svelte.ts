@@ -18,6 +18,9 @@ export class StackCheck {
   /** The run of each finding by its ID. The worker cannot be asked for one while it tests fixes. */
   readonly runs = new Map<string, { yaml: string; at: number }>();
 
+  /** The scenario that deploys the files, without any failure. */
+  baseline = "";
+
   #isSearching = false;
   #sim = new Sim(
     () => undefined,
@@ -59,6 +62,7 @@ export class StackCheck {
     const begun = await sim.ask("searchStack", name, files);
     if ("text" in begun) return this.#refuse(begun);
 
+    this.baseline = begun.yaml;
     ondeploy(begun.yaml);
     this.count = begun.count;
     this.isLinted = true;
@@ -70,7 +74,10 @@ export class StackCheck {
 
     const report = await sim.ask("report", false);
     for (const { finding, run } of report.findings) {
-      if (run) this.runs.set(finding.id, await sim.ask("foundRun", run.requirement, run.counterexample));
+      if (!run) continue;
+      // A failure during the start of the stack would hide what it does to services that run.
+      const settled = await sim.ask("settledRun", run.requirement, run.counterexample);
+      this.runs.set(finding.id, settled ?? (await sim.ask("foundRun", run.requirement, run.counterexample)));
     }
     this.report = report;
 

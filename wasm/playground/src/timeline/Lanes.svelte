@@ -22,6 +22,8 @@
   const TIME_WIDTH = 58;
   /** The share of the window's width that the names of the variants may take. */
   const NAMES_SHARE = 0.2;
+  /** On a phone they get this much, since less could not tell them apart. */
+  const NAMES_WIDTH_MIN = 130;
 
   let { experiment, future } = $derived(player);
   let windowWidth = $state(0);
@@ -45,9 +47,12 @@
       return column.ahead && !column.isHidden ? stretchesOf(column.ahead, periods) : [];
     });
   });
+  /** Up to which moment a lane may show what happens. What lies ahead would give the answer away. */
+  const knownUntil = (lane: number) =>
+    experiment?.columns[lane]?.isAnswered === false ? experiment.reached : Infinity;
   let names = $derived(
     (experiment?.columns ?? []).map(({ name }) =>
-      shortened(name, (text) => textWidth(text, WORD_SIZE) <= NAMES_SHARE * windowWidth),
+      shortened(name, (text) => textWidth(text, WORD_SIZE) <= Math.max(NAMES_WIDTH_MIN, NAMES_SHARE * windowWidth)),
     ),
   );
 
@@ -99,7 +104,7 @@
   }
 
   function tell(moment: number) {
-    const columns = experiment?.columns.filter((column) => !column.isHidden);
+    const columns = experiment?.columns.filter((column) => !column.isHidden && moment <= knownUntil(column.index));
     const numbers = columns?.map((column) => `${column.name}: ${numbersAt(column, moment)}`) ?? [
       numbersAt(player, moment),
     ];
@@ -121,7 +126,10 @@
 {/if}
 
 <div class="lanes" bind:clientWidth={width}>
-  {#each lanes as stretches, index (index)}<Lane {stretches} {xOf} />{/each}
+  {#each lanes as stretches, index (index)}<Lane
+      {stretches}
+      xOf={(at) => xOf(Math.min(at, knownUntil(index)))}
+    />{/each}
   <input
     type="range"
     min={from}

@@ -4,11 +4,13 @@ import { readFileSync } from "node:fs";
 import { drop } from "./bring";
 import {
   choose,
+  counted,
   expectAccessible,
   idle,
   misplaced,
   open,
   pause,
+  reveal,
   seek,
   settled,
   sheet,
@@ -34,16 +36,11 @@ const kept = (page: Page) => page.evaluate(() => localStorage.getItem("swarmlab.
 async function answered(page: Page, count: number) {
   await idle(page);
   await expect(columns(page)).toHaveCount(count);
+  await reveal(page);
   await expect(page.locator(".answer.muted")).toHaveCount(0);
   await expect(page.locator(".board")).toHaveAttribute("aria-busy", "false");
   // The first few runs give no odds.
   await expect(page.locator(".provisional", { hasText: /in (\d+|none) of \d+ (runs|others)/ })).toHaveCount(0);
-  await settled(page);
-}
-
-/** Waits for all runs to be counted, and for the columns to play the run that the core has chosen. */
-async function counted(page: Page) {
-  await expect(answers(page).first()).toBeVisible({ timeout: 120_000 });
   await settled(page);
 }
 
@@ -264,10 +261,9 @@ test("a class guesses before it sees the outcomes", async ({ page }) => {
   expect(await download(page)).toContain("hide_outcomes: true");
 });
 
-test("a classic question opens hidden in front of a class, just before its failure", async ({ page }) => {
+test("a classic question opens without its answers, just before its failure", async ({ page }) => {
   await open(page);
   await button(page, "What if…").click();
-  await page.getByLabel("Let the class guess first").check();
   await button(page, "What if two managers fail?").click();
   await expect(page.getByText("Your guess?")).toHaveCount(3);
   await expect(state(page)).toHaveAttribute("data-at", String(8e9));
@@ -315,8 +311,8 @@ test("an answer judges whole runs, the rows tell the played one, and the lanes s
   await open(page, `#${UPDATE}@25`);
   await counted(page);
   await expect(answers(page)).toHaveText([
-    /^\s*✗\s+shop is down for 16s in \d+ of 100 runs\. The update of shop takes/,
-    /^\s*!\s+shop stays up\. The update of shop takes/,
+    /^\s*✗\s+shop is down for about 16s in \d+ of 100 runs\.\s*$/,
+    /^\s*✓\s+shop stays up\.\s*$/,
   ]);
   await expect(page.locator(".spread [aria-pressed=true]")).toContainText(["down", "requests fail"]);
 
@@ -325,7 +321,6 @@ test("an answer judges whole runs, the rows tell the played one, and the lanes s
     /shop is down for 16s in \d+ of 100 runs/,
     /shop stays up.* requests fail/s,
   ]);
-  await expect(page.locator(".plate.good")).toHaveCount(0);
   const [, seconds] = /health check after (\d+)s/.exec(await page.locator(".premise").innerText()) ?? [];
   await expect(outcomes(page)).toContainText(`${seconds}s until shop.1 had passed its health check`);
   const requests = outcomes(page).getByRole("row", { name: /^requests/ });
@@ -359,6 +354,7 @@ test("the lane and the rows follow a replayed run", async ({ page }) => {
   await open(page, "#what-if-a-worker-dies-during-the-update");
   const bar = page.locator('[data-topic="update"]').last();
   await counted(page);
+  await reveal(page);
   await showSheet(page, "Details");
   const played = outcomes(page)
     .getByRole("row", { name: /^update of shop/ })

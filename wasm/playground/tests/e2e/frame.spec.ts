@@ -4,10 +4,14 @@ import { SHOP } from "../blog";
 import { drop, finish } from "./bring";
 import {
   choose,
+  counted,
+  goOnTo,
+  halted,
   happened,
   line,
   misplaced,
   open,
+  pause,
   seek,
   selectService,
   settled,
@@ -55,7 +59,10 @@ for (const [width, height] of [
     async function check(mode: string) {
       await expect(state(page)).toHaveAttribute("data-mode", mode);
       await settled(page);
-      expect(await main(page).boundingBox(), mode).toEqual(place);
+      if (mode === "page" || mode === "stack") await expect(page.locator(".reader, .review")).toBeVisible();
+      // Above a page or a list of findings, the button moves up beside the sentence.
+      const isRaised = width > 700 && (await page.locator(".reader, .review:not(.watching)").count()) > 0;
+      expect(await main(page).boundingBox(), mode).toEqual(isRaised ? { ...place, y: 48 } : place);
       expect(await smallTexts(page), mode).toEqual([]);
       expect(await page.locator("html").evaluate((root) => [root.scrollWidth, root.scrollHeight]), mode).toEqual([
         width,
@@ -230,23 +237,89 @@ test("the words of an arrow stand over the card that gets the task", async ({ pa
   }
 });
 
-test("the first minute takes at most twelve presses", async ({ page }) => {
+test("the first minute points at its marks, answers each question, and plays at most twelve times", async ({
+  page,
+}) => {
   await open(page);
   await page.getByLabel("Speed").selectOption("10×", { force: true });
+  const lead = page.locator(".lead");
 
-  let pressCount = 0;
-  while ((await main(page).innerText()) !== "Start the lessons") {
+  for (const mark of [".task", ".slots"]) {
+    await expect(page.locator(mark).first()).toHaveCSS("outline-style", "solid");
     await main(page).click();
-    pressCount += 1;
-    expect(pressCount).toBeLessThanOrEqual(12);
-
-    await settled(page);
-    await page
-      .locator(".page[data-playing=false]")
-      .or(main(page).filter({ hasNotText: "Go on" }))
-      .first()
-      .waitFor();
+    await expect(page.locator(mark).first()).toHaveCSS("outline-style", "none");
   }
+
+  const answers: string[] = [];
+  let playCount = 0;
+  while ((await main(page).innerText()) !== "Start the lessons") {
+    if ((await lead.count()) > 0 && (await main(page).innerText()) === "Go on") {
+      answers.push(await lead.locator("strong").innerText());
+    } else {
+      playCount += 1;
+      expect(playCount).toBeLessThanOrEqual(12);
+    }
+
+    await main(page).click();
+    await settled(page);
+    await page.locator(".page[data-playing=false]").or(lead).first().waitFor();
+  }
+  expect(answers).toEqual(["No request failed.", "No.", "Up to about 15 seconds.", "It joins again, but stays empty."]);
+});
+
+test("an own question after the first minute has no expectation and no texts to lose", async ({ page }) => {
+  await open(page);
+  await button(page, "Free play").click();
+  await type(page, "crash swarm-worker1");
+  await choose(page, "What if…", "there is one worker more");
+  await counted(page);
+
+  await expect(page.locator("strong.answer")).toHaveCount(2);
+  await expect(page.locator(".board")).not.toContainText("expectation");
+  await expect(page.locator(".script")).not.toContainText(/no longer told|check fails/);
+});
+
+test("the loss of a zone waits once for each kind of event", async ({ page }) => {
+  const zones = ["a", "b", "c"].map((zone) => `{name: ${zone}, count: 9, labels: {zone: ${zone}}}`);
+  await open(page, "#playground@10");
+  await drop(page, {
+    "a.yaml": `cluster: {managers: 3, workers: [${zones.join(", ")}]}\nuntil: 60s\nsteps:
+- {at: 1s, run: docker service create -d --name web --replicas 30 nginx}
+- {at: 1s, run: docker service create -d --name api --replicas 30 nginx}
+- {at: 10s, crash: zone=a}\n`,
+  });
+  await pause(page);
+  await seek(page, 9);
+  await page.getByLabel("Speed").selectOption("60");
+
+  const sentences: string[] = [];
+  while ((await main(page).innerText()) === "Go on") {
+    expect(sentences.length, sentences.join("\n")).toBeLessThan(7);
+    await main(page).click();
+    await halted(page);
+    sentences.push(await happened(page).innerText());
+  }
+  expect(sentences.filter((sentence) => sentence.includes("No heartbeat"))).toHaveLength(1);
+});
+
+test("a course page has the height of the sheet, and no word of a table is broken", async ({ page }) => {
+  const create = "docker service create -d --name viz_swarm -p 7070:8080 dockersamples/visualizer";
+  const code = [create, "docker service ls", "docker service scale -d web-alb=5"].join("\n");
+  await open(page, "#playground@10");
+  await drop(page, { "a.md": `<!-- swarmlab example=playground begins=10s -->\n\n~~~sh\n${code}\n~~~\n` });
+  await main(page).click();
+  await goOnTo(page, /web-alb was scaled from 4 to 5 replicas/);
+  expect((await page.locator(".reader .scroll").boundingBox())?.height).toBeGreaterThan(440);
+
+  const image = page.locator(".output .cells > span", { hasText: "dockersamples/visualizer" });
+  const lineCounts = await image.evaluate((cell) =>
+    [...cell.childNodes].map((part) => {
+      const range = new Range();
+      range.selectNode(part);
+      return new Set([...range.getClientRects()].map(({ top }) => top)).size;
+    }),
+  );
+  expect(Math.max(...lineCounts)).toBe(1);
 });
 
 test("a scenario about a failure reaches it with one press", async ({ page }) => {

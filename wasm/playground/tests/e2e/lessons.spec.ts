@@ -175,11 +175,17 @@ test("a tutorial that begins with swarm init is one click away", async ({ page }
   await expect(terminal(page)).toContainText("I am node2");
 });
 
-test("the large sentence never passes one goal off as the whole exercise", async ({ page }) => {
-  await begin(page, "no-lost-request");
-  await expect(page.locator(".sentence")).toContainText(
-    /Your goals: The update to shop:2 completes\. No request fails\./,
-  );
+test("the large sentence is the task, and after a try what that lacks", async ({ page }) => {
+  const sentence = page.locator(".sentence");
+  await begin(page, "first-service");
+  await type(page, "docker service ls");
+  await expect(verdict(page)).toContainText("Not solved yet");
+  await expect(sentence).toHaveText("Run the image nginx as the service web, with two replicas.");
+
+  await type(page, "docker service create --detach --name web nginx");
+  await expect(sentence).toContainText(/1.*2/);
+  await expect(sentence).toHaveText(await page.locator(".difference").first().innerText());
+
   await open(page, "?lang=ko#lesson=no-lost-request");
-  await expect(page.locator(".sentence")).toContainText("실패하는 요청이 없음");
+  await expect(sentence).toContainText(/shop:2.*[가-힣]/);
 });

@@ -2,7 +2,21 @@
 import { expect, test, type Page } from "@playwright/test";
 import { colour } from "../../src/picture/palette";
 import { drop } from "./bring";
-import { goOnTo, happened, line, misplaced, open, pause, seek, settled, state, type, violations, watch } from "./page";
+import {
+  goOnTo,
+  happened,
+  line,
+  misplaced,
+  open,
+  pause,
+  seek,
+  settled,
+  state,
+  takeStep,
+  type,
+  violations,
+  watch,
+} from "./page";
 
 watch(test);
 test.use({ viewport: { width: 1366, height: 657 }, storageState: { cookies: [], origins: [] } });
@@ -22,7 +36,7 @@ async function next(page: Page, text: RegExp) {
 test("the first minute stops at the scheduler's choice, and a still picture shows it", async ({ page }) => {
   await open(page);
   await expect(slots(page)).toHaveAccessibleName("4 reported as running");
-  await page.getByRole("button", { name: "Drain swarm-worker2" }).click();
+  await takeStep(page, "Drain swarm-worker2");
   await expect(slots(page)).toHaveAccessibleName("2 reported as running, 2 without a node");
   await next(page, /The scheduler assigned the new tasks web-alb.2, web-alb.4 to swarm-worker1/);
   await expect(page.locator(".stamp")).toHaveText([
@@ -40,7 +54,7 @@ test("the first minute stops at the scheduler's choice, and a still picture show
 test("a new task flies from the leader to its node, after the verdicts", async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "no-preference" });
   await open(page);
-  await page.getByRole("button", { name: "Drain swarm-worker2" }).click();
+  await takeStep(page, "Drain swarm-worker2");
   await expect(happened(page)).toContainText("was drained");
   const flight = page.waitForFunction(() => {
     const dot = document.querySelector(".messages i");

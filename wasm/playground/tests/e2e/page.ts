@@ -129,22 +129,26 @@ export const misplaced = (page: Page) =>
     });
   });
 
-/** The texts that are below 12 px on the screen. */
-export const smallTexts = (page: Page) =>
-  page.locator(".page *").evaluateAll((elements) => {
+/** The texts that have fewer pixels on the screen than `sizeMin`. */
+export const smallTexts = (page: Page, sizeMin = 12, selector = ".page *") =>
+  page.locator(selector).evaluateAll((elements, least) => {
     const hasText = (element: Element) =>
       [...element.childNodes].some((node) => node.nodeType === Node.TEXT_NODE && node.textContent?.trim());
     const sizeOf = (element: Element) =>
       parseFloat(getComputedStyle(element).fontSize) *
+      element.currentCSSZoom *
       Number(element.closest<HTMLElement>(".picture")?.style.scale ?? 1);
 
     return elements
       .filter(
         (element) =>
-          hasText(element) && element.checkVisibility() && !element.closest(".hidden") && sizeOf(element) < 11.99,
+          hasText(element) &&
+          element.checkVisibility() &&
+          !element.closest(".hidden") &&
+          sizeOf(element) < least - 0.01,
       )
       .map((element) => element.outerHTML.slice(0, 100));
-  });
+  }, sizeMin);
 
 export async function seek(page: Page, seconds: number) {
   // The slider reaches only as far as the run is computed.
@@ -205,3 +209,27 @@ export const delayWorkers = (page: Page, delayMs = 50) =>
       setTimeout(() => postMessage.call(this, message), ms);
     };
   }, delayMs);
+
+/** Waits until all runs of an experiment are counted, and the columns play the one that the core has chosen. */
+export async function counted(page: Page) {
+  await expect(page.locator(".board")).toHaveAttribute("data-counted", "true", { timeout: 120_000 });
+  await settled(page);
+}
+
+/** Asks for the answers that an experiment still holds back. */
+export async function reveal(page: Page) {
+  await settled(page);
+  const guesses = page.locator("button.answer");
+  while ((await guesses.count()) > 0) await guesses.first().click();
+}
+
+/** Reads on in the first minute, up to one of its steps, and takes that. */
+export async function takeStep(page: Page, label: string) {
+  const main = page.locator(".narrator .primary");
+  await expect(async () => {
+    if ((await main.innerText()) !== label) await main.click();
+    expect(await main.innerText()).toBe(label);
+  }).toPass({ intervals: [100] });
+  await main.click();
+  await idle(page);
+}

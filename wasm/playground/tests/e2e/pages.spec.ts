@@ -3,7 +3,7 @@ import { expect, test, type Page } from "@playwright/test";
 import { origin } from "../../playwright.config";
 import { pack } from "../../src/works/share";
 import { drop, paste } from "./bring";
-import { idle, line, open, pause, settled, showSheet, state, type, violations, watch } from "./page";
+import { idle, line, open, pause, settled, showSheet, state, takeStep, type, violations, watch } from "./page";
 
 watch(test);
 test.use({
@@ -47,15 +47,15 @@ for (const [width, height, colorScheme] of [
     await expect(page.getByRole("article").last()).toBeInViewport({ ratio: 0.999 });
     expect(await violations(page)).toEqual([]);
 
-    await press(page, "Drain swarm-worker2");
-    await press(page, "Bring swarm-worker2 back");
+    await takeStep(page, "Drain swarm-worker2");
+    await takeStep(page, "Bring swarm-worker2 back");
     await expect(page.getByRole("slider")).toBeHidden();
-    await press(page, "Cut the power of swarm-worker1");
+    await takeStep(page, "Cut the power of swarm-worker1");
     await expect(page.getByRole("slider")).toBeVisible();
     await expect(page.getByRole("button", { name: /was running/ })).toHaveCount(4);
     expect(await violations(page)).toEqual([]);
-    await press(page, "Switch swarm-worker1 on");
-    await press(page, "Update to nginx 1.27");
+    await takeStep(page, "Switch swarm-worker1 on");
+    await takeStep(page, "Update to nginx 1.27");
     await expect(page.locator(".replicas")).toContainText("updated");
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
     if (width < 700) await press(page, "More");
@@ -73,7 +73,7 @@ test("half of the core is enough for the first step", async ({ page }) => {
     if (request.resourceType() === "xhr") needed.push(request.url());
   });
   await page.goto("./");
-  await press(page, "Drain swarm-worker2");
+  await takeStep(page, "Drain swarm-worker2");
   await expect(page.getByRole("article", { name: /swarm-worker2.*drain/ })).toBeVisible();
   await expect(page.getByRole("article", { name: /swarm-worker1/ }).locator(".task")).toHaveCount(4);
   expect(needed).toEqual([]);

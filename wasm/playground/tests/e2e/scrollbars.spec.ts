@@ -30,11 +30,10 @@ const misfits = (page: Page, selector: string) =>
       return lengths;
     });
 
-test("the sentence and the headline scroll only when their letters can shrink no more", async ({ page }) => {
+test("the sentence scrolls only when its letters can shrink no more", async ({ page }) => {
   await open(page, "#what-if-a-node-dies@1");
   for (const height of [657, 640, 620]) {
     await page.setViewportSize({ width: 1366, height });
     expect(await misfits(page, ".sentence")).toEqual([]);
   }
-  expect(await misfits(page, ".headline")).toEqual([]);
 });

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { PACKED_FILE, withStart, type StartDocument } from "../../src/works/packed-format";
 import { finish, paste } from "./bring";
-import { choose, open, pause, showSheet, state, type, violations, watch } from "./page";
+import { choose, open, pause, reveal, showSheet, state, type, violations, watch } from "./page";
 
 watch(test);
 
@@ -76,6 +76,7 @@ test("free play needs no other file, and its work survives Back, a reload and a 
 test("a file starts with its experiment, and Back returns to it", async ({ page }) => {
   const address = fileStartingWith({ yaml: EXPERIMENT });
   await openFile(page, address);
+  await reveal(page);
   await expect(page.locator("strong.answer")).toHaveCount(3, { timeout: 120_000 });
   expect(page.url()).toBe(address);
 

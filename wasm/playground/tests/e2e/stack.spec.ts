@@ -1,8 +1,8 @@
 /** A user's own stack file, with the findings of `swarmlab lint` at its lines and the search behind "Break it". */
 import { expect, test, type Page } from "@playwright/test";
 import { BLOG, SHOP } from "../blog";
-import { finish, paste } from "./bring";
-import { open, violations, watch } from "./page";
+import { paste } from "./bring";
+import { halted, happened, open, violations, watch } from "./page";
 
 watch(test);
 test.use({ viewport: { width: 1280, height: 720 }, storageState: { cookies: [], origins: [] } });
@@ -71,12 +71,18 @@ test("the loss of data comes first, is played, and is fixed in the text", async 
   expect(await violations(page)).toEqual([]);
 
   await worst.getByRole("button", { name: "Watch" }).click();
-  await expect(page.locator(".review .watched")).toContainText(/Finding:.*finds an empty volume app_data/s);
+  // The failure strikes services that run, and few stops lead to its harm.
+  await expect(page.locator(".column")).toHaveCount(2);
+  await halted(page);
+  await expect(page.locator(".column").first().locator(".task:not(.running)")).toHaveCount(0);
   expect(await violations(page)).toEqual([]);
-  await finish(page);
-  await expect(page.locator(".fact.warning")).toBeVisible();
+  for (let pressCount = 0; !/left the data/.test(await happened(page).innerText()); pressCount += 1) {
+    expect(pressCount).toBeLessThan(4);
+    await button(page, "Go on").click();
+    await halted(page);
+  }
 
-  await breakIt(page);
+  await button(page, "What else breaks it").click();
   await worst.getByText("Tested fix:").click();
   await worst.getByRole("button", { name: "Apply the fix" }).click();
   await expect(editor(page)).toContainText(/# keep this.*constraints/s);

@@ -2,8 +2,23 @@
 import { expect, test, type Page } from "@playwright/test";
 import { readdirSync, readFileSync } from "node:fs";
 import config from "../../playwright.config";
+import { questionNames } from "../../src/examples/questions";
 import { drop } from "./bring";
-import { choose, expectAccessible, open, settled, SETTLED, sheet, showSheet, state, type, watch } from "./page";
+import {
+  choose,
+  counted,
+  expectAccessible,
+  open,
+  reveal,
+  SETTLED,
+  settled,
+  sheet,
+  showSheet,
+  smallTexts,
+  state,
+  type,
+  watch,
+} from "./page";
 
 watch(test);
 // As on a first visit, the clock waits at each stop. The window is that of a small laptop, with its scrollbars.
@@ -54,16 +69,14 @@ const sentence = (page: Page) => page.locator(".sentence");
 const mainButton = (page: Page) => page.locator(".narrator .primary");
 const said = async (page: Page) => (await sentence(page).innerText()).replace(/\s+/g, " ");
 
-async function counted(page: Page) {
-  await expect(page.locator("strong.answer").first()).toBeVisible({ timeout: 120_000 });
-  await settled(page);
-}
-
-/** Presses the main button once, and waits for the clock to rest at a later moment. */
+/** Presses the main button once, and waits for the clock to rest at the next stop. */
 async function press(page: Page) {
   const before = await state(page).getAttribute("data-at");
   await mainButton(page).click();
-  await expect(page.locator(`${SETTLED}[data-playing=false]:not([data-at="${before}"])`)).toBeVisible();
+  // The conclusion can stand over the picture of the last stop.
+  await expect(
+    page.locator(`${SETTLED}[data-playing=false]:is(:not([data-at="${before}"]), :has(.conclusion))`),
+  ).toBeVisible();
 }
 
 /** Returns what is said from here on, up to the conclusion. `look` is called at each stop. */
@@ -100,9 +113,7 @@ for (const file of readdirSync(folder).filter((name) => name.startsWith("what-if
     await open(page, `#${name}`);
     await counted(page);
     await expect(state(page)).toHaveAttribute("data-playing", "false");
-    await expect(page.locator(".played")).toHaveText(
-      /^\s*(All 100 runs end like this one|In [3-9]\d of 100 runs, every variant ends as it does here)\.\s*$/,
-    );
+    await expect(page.locator("strong.answer, .played, .spread, .stretch")).toHaveCount(0);
 
     const texts = await walk(page, async (text) => {
       if (harm.test(text)) await expect(page.locator(".board").locator(sign).first()).toBeVisible();
@@ -110,8 +121,16 @@ for (const file of readdirSync(folder).filter((name) => name.startsWith("what-if
     });
     expect(texts[0]).toBe(englishOf(yaml, "question"));
     expect(texts.filter((text) => harm.test(text))).not.toEqual([]);
-    expect(texts.at(-1)).toBe(englishOf(yaml, "description"));
-    await expect(mainButton(page)).toHaveText("Watch again");
+    await expect(page.locator(".conclusion")).toHaveText(englishOf(yaml, "description"));
+    await expect(page.locator(".played")).toHaveText(/^\s*(All|[3-9]\d of) 100 runs end like this one\.\s*$/);
+
+    await expect(page.locator(".plate.bad").first()).toBeVisible();
+    await expect(page.locator(".plate.good, .plate.warning").first()).toBeVisible();
+    const sizes = await page
+      .locator("strong.answer")
+      .evaluateAll((answers) => answers.map((answer) => getComputedStyle(answer).fontSize));
+    expect(new Set(sizes).size).toBe(1);
+    await expect(mainButton(page)).toHaveText(name === questionNames.at(-1) ? "Watch again" : "Next question");
   });
 }
 
@@ -128,7 +147,8 @@ test("a teacher's file is told like a bundled one, until a learner changes it", 
   await expectAccessible(page);
 
   const texts = await walk(page);
-  expect([texts[0], texts.at(-1)]).toEqual(["Does web outlive its rack?", "Spread over the racks."]);
+  expect(texts[0]).toBe("Does web outlive its rack?");
+  await expect(page.locator(".conclusion")).toHaveText("Spread over the racks.");
   expect(texts[1]).toContain("A fuse blows.");
 
   await mainButton(page).click();
@@ -162,11 +182,13 @@ test("the sheet edits the question, the measure, the notes and the conclusion", 
   await expect(page.getByRole("alert")).toContainText("there is no topic outages");
   await page.getByLabel(/^Topics/).fill("tasks, quorum");
   await page.getByRole("button", { name: "Apply" }).click();
-  await expect(page.locator("strong.answer").first()).toContainText("replicas. The quorum is kept.");
+  await reveal(page);
+  await expect(page.locator("strong.answer").first()).toContainText(/web ends with \d\/2 replicas/);
   await settled(page);
 
   const texts = await walk(page);
-  expect([texts[0], texts.at(-1)]).toEqual(["Is <b>web</b> safe?", "Tell the scheduler about racks."]);
+  expect(texts[0]).toBe("Is <b>web</b> safe?");
+  await expect(page.locator(".conclusion")).toHaveText("Tell the scheduler about racks.");
   expect(texts).toContain("spread: Rack b serves on.");
   expect(texts.join()).not.toContain("fuse");
 });
@@ -180,7 +202,8 @@ test("without a question, the page waits on the title and then plays a usual run
   await counted(page);
   await expect(sentence(page)).toHaveText("Racks");
   await expect(state(page)).toHaveAttribute("data-playing", "false");
-  await expect(page.locator(".played")).toHaveText(/^\s*In \d+ of 100 runs, every variant ends as it does here\.\s*$/);
+  await reveal(page);
+  await expect(page.locator(".played")).toHaveText(/^\s*\d+ of 100 runs end like this one\.\s*$/);
 });
 
 test("a learner who starts before the core has chosen keeps the file's run, and gets a chip", async ({ page }) => {
@@ -205,6 +228,7 @@ test("a learner who starts before the core has chosen keeps the file's run, and 
   await counted(page);
   expect(await fingerprint()).toBe(own);
 
+  await reveal(page);
   await page.getByRole("button", { name: "Play a usual run" }).click();
   await expect(page.locator(".played button")).toHaveCount(0);
   await expect.poll(fingerprint).not.toBe(own);
@@ -213,6 +237,7 @@ test("a learner who starts before the core has chosen keeps the file's run, and 
 test("a chip plays another ending in all columns, without the notes of the file's run", async ({ page }) => {
   await open(page, "#what-if-a-worker-dies-during-the-update");
   await counted(page);
+  await reveal(page);
   await page
     .getByRole("button", { name: /^stuck/ })
     .last()
@@ -227,9 +252,8 @@ test("a chip plays another ending in all columns, without the notes of the file'
 
 test("a class that guesses sees no consequence, and a remote reveals", async ({ page }) => {
   await open(page, "#playground@10");
-  await page.getByRole("button", { name: "What if…", exact: true }).click();
-  await page.getByLabel("Let the class guess first").check();
-  await page.getByRole("button", { name: /database is away/ }).click();
+  const yaml = readFileSync(new URL("what-if-the-database-is-pinned.yaml", folder), "utf8");
+  await drop(page, { "class.yaml": `hide_outcomes: true\n${yaml}` });
   await expect(page.getByText("Your guess?")).toHaveCount(2);
   await expect(state(page)).toHaveAttribute("data-at", String(8e9));
   await settled(page);
@@ -246,4 +270,81 @@ test("a class that guesses sees no consequence, and a remote reveals", async ({ 
   await page.keyboard.press("PageDown");
   await expect(page.getByText("Your guess?")).toHaveCount(0);
   await expect(sentence(page)).toContainText("worker1 lost power");
+});
+
+test("the timeline shows a harm when the run reaches it, and an answer comes on request", async ({ page }) => {
+  await open(page, "#what-if-a-node-dies");
+  await counted(page);
+  await expect(page.getByText("Your guess?")).toHaveCount(2);
+  await expectAccessible(page);
+
+  await press(page);
+  await press(page);
+  await expect(page.locator(".plate .note")).toHaveText([/still believes/, /answers alone/]);
+  await expectAccessible(page);
+  const outage = page.locator('[data-topic="outage"]');
+  const widthSoFar = (await outage.boundingBox())?.width ?? Infinity;
+
+  await press(page);
+  await page.getByRole("button", { name: "Reveal “1 replica”" }).click();
+  await expect(page.locator(".plate.bad strong.answer")).toHaveText(/^\s*✗\s+web is down for about 15s\.\s*$/);
+  await expect(page.getByText("Your guess?")).toHaveCount(1);
+  expect((await outage.boundingBox())?.width).toBeGreaterThan(2.5 * widthSoFar);
+});
+
+test("the conclusion stands over the harm, and the last press leads to the next question", async ({ page }) => {
+  await open(page, "#what-if-a-node-dies");
+  await counted(page);
+  const texts = await walk(page);
+  expect(texts.at(-1)).toMatch(/^Back at \d+ s, where the variants differ most/);
+  await expect(page.locator(".column").first().locator(".client.failing")).toBeVisible();
+  await expect(page.locator(".plate.bad, .plate.good")).toHaveCount(2);
+
+  await page.getByRole("button", { name: "Back", exact: true }).click();
+  await expect(sentence(page)).toContainText("web is back");
+  await press(page);
+  await page.getByRole("button", { name: "Next question" }).click();
+  await expect(page).toHaveURL(/#what-if-the-node-is-drained-first$/);
+  await expect(page.getByText("Your guess?")).toHaveCount(2);
+});
+
+test("the list has every experiment, in groups, and begins with the simplest", async ({ page }) => {
+  await open(page);
+  await page.getByRole("button", { name: "What if…", exact: true }).click();
+  await expect(page.locator(".groups h3")).toHaveText([/node fails/, "Updates", "Managers", /memory/]);
+
+  const questions = page.locator(".groups button");
+  await expect(questions).toHaveCount(Object.keys(HARMS).length);
+  await expect(questions.first()).toContainText("under one replica, or under two");
+  for (const question of await questions.all()) await expect(question).toBeInViewport({ ratio: 0.99 });
+});
+
+test("on a projector the pictures have the whole width, and no control edits", async ({ page }) => {
+  await page.setViewportSize({ width: 1920, height: 1080 });
+  await open(page, "#what-if-the-update-has-a-health-check");
+  await counted(page);
+  await walk(page);
+  await page.getByRole("button", { name: "Full screen" }).click();
+
+  await expect(sheet(page)).toBeHidden();
+  await expect(page.getByRole("button", { name: /^The variant/ })).toHaveCount(0);
+  expect((await page.locator(".board").boundingBox())?.width).toBe(1920);
+  await expect.poll(() => smallTexts(page, 24, ".page :not(.stage *)")).toEqual([]);
+  expect(await overflowing(page)).toEqual([]);
+  await expectAccessible(page);
+});
+
+test("on a phone no sentence is cut, and the lanes can be told apart", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await open(page, "#what-if-the-update-has-a-health-check");
+  await counted(page);
+  await expect(page.locator(".lane-names div")).toHaveText([
+    "no health check",
+    "start-first, no check",
+    "health check",
+  ]);
+  await walk(page, async () => {
+    expect(await overflowing(page)).toEqual([]);
+    await expect(sentence(page)).toHaveCSS("font-size", "16px");
+  });
 });

@@ -25,11 +25,13 @@ const button = (page: Page, name: string) => page.getByRole("button", { name, ex
 const sentence = (page: Page) => page.locator(".sentence");
 const answers = (page: Page) => page.locator("strong.answer");
 
-/** Presses Go on, and waits for the clock to rest at a later moment. */
+/** Presses Go on, and waits for the clock to rest at the next stop. */
 async function goOn(page: Page) {
   const before = await state(page).getAttribute("data-at");
   await button(page, "Go on").click();
-  await expect(page.locator(`${SETTLED}[data-playing=false]:not([data-at="${before}"])`)).toBeVisible();
+  await expect(
+    page.locator(`${SETTLED}[data-playing=false]:is(:not([data-at="${before}"]), :has(.conclusion))`),
+  ).toBeVisible();
 }
 
 test("the tutorial leads from a first visit to a file for a class", async ({ page }) => {
@@ -62,12 +64,12 @@ test("the tutorial leads from a first visit to a file for a class", async ({ pag
     await choose(page, "Change web", "What if…", "web is spread by rack: from the start");
     await expect(page.locator(".column")).toHaveCount(2);
     await button(page, "+ Variant").click();
-    await page.getByLabel("Changes, as for --set").fill("web.replicas=3");
+    await page.getByLabel("Changes of your own").fill("web.replicas=3");
     await button(page, "Add").click();
 
     const odds = quoted(/`web` is down (in \d+ of 100 runs)/);
     await expect(answers(page)).toHaveText(
-      [new RegExp(`web is down for \\S+ to \\S+ ${odds}`), /web stays up/, /web stays up/],
+      [new RegExp(`web is down for about \\S+ ${odds}`), /web stays up/, /web stays up/],
       COUNTING,
     );
   });
@@ -109,7 +111,7 @@ test("the tutorial leads from a first visit to a file for a class", async ({ pag
 
     await page.getByLabel("Speed").selectOption("60");
     while ((await page.locator(".conclusion").count()) === 0) await goOn(page);
-    await expect(sentence(page)).toHaveText(typedInto("Conclusion"));
+    await expect(page.locator(".conclusion")).toHaveText(typedInto("Conclusion"));
 
     await page.getByRole("button", { name: quoted(/\*\*(fine \d+%)\*\*/) }).click();
     await expect(button(page, "Play the file’s run")).toBeVisible();
