@@ -61,7 +61,7 @@ fn everything_goes_wrong_once() {
 
               `--all` shows the whole report.
 
-            ✗ The check fails. Its 291 runs cover every placement, with the earliest and latest timings. Each
+            ✗ The check fails. Its 315 runs cover every placement, with the earliest and latest timings. Each
               run had one failure (crash, partition, kill-engine, freeze, kill), repaired after 1m0s. A sample
               of 40 further runs had a reboot. The times are the longest in these runs.
         "#]],
