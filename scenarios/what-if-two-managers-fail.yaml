@@ -9,14 +9,8 @@ question:
     늘어날까요?
 measure: [quorum, requests, tasks]
 description:
-  en: |
-    A swarm needs a quorum, which is a majority of its managers. Three or four managers tolerate one
-    failure, and five tolerate two. Without a quorum, the swarm cannot be changed, but running tasks
-    keep serving.
-  ko: >-
-    매니저는 과반수로 결정합니다. 세 대는 한 대를 잃어도 버티고, 네 대도 한 대까지만 버팁니다. 두
-    대를 잃고도 버티려면 다섯 대가 필요합니다. 과반수가 없으면 아무것도 바꿀 수 없지만, 실행 중인
-    것은 계속 응답합니다.
+  en: A change needs a majority of the managers, so four tolerate no more failures than three.
+  ko: 변경에는 매니저의 과반수가 필요하므로, 네 대가 버티는 장애는 세 대와 같습니다.
 
 cluster:
   managers: [{name: manager, count: 3, availability: drain}]

@@ -8,6 +8,7 @@ cluster:
   engine: 29.7.2
   image_store: containerd
   join_order: unknown
+  shared_paths: [/mnt/nfs]
   task_history_limit: 3
   # What a real cluster had already, as `swarmlab import` writes it down.
   networks:

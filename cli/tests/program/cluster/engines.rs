@@ -199,3 +199,17 @@ fn what_the_newest_docker_refuses_is_noted_unless_a_version_is_stated() {
         );
     }
 }
+
+#[test]
+fn a_comparison_of_versions_says_that_an_old_proxy_stops_answering() {
+    let project = Project::of(&[("old.yml", OLD_TRAEFIK)]);
+
+    let answers = project.words("run -q --seeds 2 old.yml --vary engine=28,29");
+    assert_has(&answers, &["who.example.com never answers", "2.11.31"]);
+
+    let comparison = project.words("compare old.yml --set engine=29");
+    assert_has(
+        &comparison,
+        &["Only B is decided by a bug of Docker: old-client-refused"],
+    );
+}

@@ -89,4 +89,7 @@ fn an_image_that_may_be_used_gets_no_warning() {
         output(images, &["--seeds=0", "--vary=web.replicas=1", option]);
     }
     output("images: {nginx: {tags: [latest]}}", &[]);
+    // A saved session lists the tags of several images.
+    let saved = format!("{STORY}images: {{redis: {{tags: [latest]}}}}");
+    assert_eq!(run(&["run", "-"], &saved).1, "");
 }

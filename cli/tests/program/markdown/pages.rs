@@ -193,7 +193,7 @@ fn mistakes_have_a_line_and_a_remedy() {
         swarmlab: a.md: line 1: the page is over the limit of 30000 elements; split it
         swarmlab: a.md: line 1: the page is over the limit of 256 KiB; split it
         swarmlab: a.md: line 1: the page is over the limit of 1000 commands; split it
-        swarmlab: a.md: --what-if is for scenarios; a page takes --quiet, --repair, --strict, --write-marked, --seed, --set and --budget
+        swarmlab: a.md: --what-if is for scenarios; a page takes --quiet, --repair, --strict, --write-marked, --engine, --seed, --set and --budget
     "#]].assert_eq(&outs);
     assert!(codes.iter().all(|it| *it == Some(2)), "{codes:?}");
 }

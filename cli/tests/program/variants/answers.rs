@@ -66,8 +66,8 @@ fn four_managers_survive_no_more_failures_than_three() {
     ask(
         "web.yaml --set managers=3 --set down=manager1 --set down=manager2 --vary managers=3,4,5",
         &[
-            "✗ managers=3: The quorum is lost.",
-            "✗ managers=4: The quorum is lost.",
+            "✗ managers=3: The quorum is lost",
+            "✗ managers=4: The quorum is lost",
             "managers=5: The quorum is kept.",
         ],
         "1 of 3 managers left, 2 needed",

@@ -221,17 +221,19 @@ variants: [{name: a}, {name: b, set: [slow-image=30s]}]";
     expect_test::expect![[r#"
         What if?
 
-          ! The variants do not differ. The expectation "manager1: tasks 1" fails in 2 of 20 runs.
-            web stays up.
+          ! a: The variants do not differ. web stays up.
+              In 2 of 20 runs: The expectation "manager1: tasks 1" fails. (`--replay 'a#11'`)
+          ! b: The variants do not differ. web stays up.
+              In 2 of 20 runs: The expectation "manager1: tasks 1" fails. (`--replay 'b#11'`)
 
         The swarm has 1 manager, 1 worker and 1 replica of web, on Docker 28.2.2.
 
-        a (much the same with b; 2 of 20 runs end this way):
+        a (much the same with b; 18 of 20 runs end this way):
                                              manager1  worker1  serving
-           1s  web.1 starts on worker1       -         web.1    1/1
-          end                                -         web.1    1/1
+           1s  web.1 starts on manager1      web.1     -        1/1
+          end                                web.1     -        1/1
 
-        Each variant has 20 runs. `--replay 'a#11'` has every event.
+        Each variant has 20 runs. `--replay 'a#1'` has every event.
 
         Not known:
           ! b: a slow image was not tested, because no task starts after the first ones. Add an update or a

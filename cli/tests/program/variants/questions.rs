@@ -291,7 +291,7 @@ fn a_manager_that_leaves_by_force_still_counts() {
 fn a_leader_that_reboots_returns_as_a_follower() {
     ask(
         "web.yaml --set managers=3 --vary reboot=leader",
-        &["manager2 or manager3 leads at the end"],
+        &["Chance decides which manager leads at the end"],
         "the engine of manager1 was stopped",
     );
 }

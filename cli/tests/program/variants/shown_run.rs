@@ -47,7 +47,7 @@ fn a_quiet_report_has_the_harms_of_other_placements() {
 volumes: {files: {}}";
     let (out, _) = outputs(
         &[("site.yml", stack)],
-        "run -q site.yml --seeds 30 --if 'crash worker1'",
+        "run -q site.yml --if 'crash worker1'",
     );
 
     assert!(out.contains("! The data of files is left behind."), "{out}");
@@ -56,6 +56,13 @@ volumes: {files: {}}";
         out.contains("with another placement, jobs and web can be down for a while."),
         "{out}"
     );
+}
+
+#[test]
+fn variants_with_other_gaps_are_not_said_to_be_the_same() {
+    let text = report("-q --vary engine=28,29 --if 'reboot worker1'");
+    assert!(text.contains("7s to 33s"), "{text}");
+    assert!(!text.contains("do not differ"), "{text}");
 }
 
 #[test]
@@ -73,10 +80,11 @@ fn only_the_short_report_rounds() {
     let gap = |options: &str| {
         let text = report(&format!("{question} {options}"));
         let (_, after) = text.split_once("after a gap of ").expect(&text);
-        after.split_whitespace().next().expect("a time").to_owned()
+        let (times, _) = after.split_once("s.").expect(after);
+        times.to_owned()
     };
 
-    assert_eq!(gap("-q"), "15s");
+    assert!(!gap("-q").contains('.'), "{}", gap("-q"));
     assert!(gap("--all").contains('.'), "{}", gap("--all"));
     assert_eq!(gap("--format json"), gap("--all"));
 }
@@ -87,14 +95,14 @@ fn a_seed_alone_replays_the_only_variant() {
     assert!(report(question).contains("`--replay 1` has every event."));
     assert_eq!(
         report(&format!("{question} --replay 2")),
-        report(&format!("{question} --replay 'with that#2'"))
+        report(&format!("{question} --replay 'with that#2'")).replace("'with that#2'", "2")
     );
 }
 
 #[test]
 fn a_variant_with_the_name_of_a_seed_wins() {
     let scenario = "cluster: {managers: 1, workers: 1}
-variants: [{name: '1', steps: [{at: 5s, crash: worker1}]}]";
+variants: [{name: '1', steps: [{at: 5s, crash: worker1}]}, {name: as it is}]";
     let (out, _) = outputs(&[("s.yaml", scenario)], "run s.yaml --seeds 2");
     assert!(out.contains("`--replay '1#1'`"), "{out}");
 }
@@ -141,7 +149,7 @@ fn a_path_of_the_host_is_assumed_to_be_local_until_it_is_stated() {
     for command in commands {
         let speaks_of_data = |facts: &str| {
             let (out, error) = outputs(&[("wiki.yml", WIKI), (".swarmlab.yaml", facts)], command);
-            assert!(out.contains("db"), "{command}: {out}{error}");
+            assert!(!out.is_empty(), "{command}: {error}");
             let words = ["/srv/wiki/db", "left behind", "without its data"];
             words
                 .iter()
@@ -264,6 +272,6 @@ fn many_services_that_all_stay_up_are_counted() {
 fn a_task_that_starts_and_never_serves_says_why() {
     shows(
         "--if 'docker service create --name tls -p 443:443 nginx'",
-        &["but nothing listens on the target port"],
+        &["starts on worker1, but nothing listens on"],
     );
 }

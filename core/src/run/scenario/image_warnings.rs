@@ -58,7 +58,9 @@ impl ParsedScenario {
         let mut warnings = Vec::new();
         for (name, image) in &self.images {
             let key = image_key(name, image);
-            if name == ALL_OTHER_IMAGES || mentions.matches(&key) {
+            // A list of tags describes the registry, and every saved session has some.
+            let lists_tags = !image.tags.is_empty();
+            if name == ALL_OTHER_IMAGES || lists_tags || mentions.matches(&key) {
                 continue;
             }
 

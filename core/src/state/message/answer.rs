@@ -226,6 +226,8 @@ messages! {
     nothing_changes() = "Nothing changes";
     /// The runs do not try what was asked.
     cannot_tell(reason: Message) = "Cannot tell more, because {reason}";
+    /// A published port or a route of a proxy.
+    never_answers(entrance: &str) = "{entrance} never answers";
     /// A variant runs as the baseline does.
     change_is_idle() = "the change has no effect in this scenario";
     /// A failure or a repair has nothing to act on.

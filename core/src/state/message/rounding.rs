@@ -17,7 +17,8 @@ impl Message {
         }
 
         let with_round_counts = rounded.with_round_counts();
-        if with_round_counts == rounded {
+        // A total that is rounded alone would only make an exact count look like a guess.
+        if with_round_counts.args.first() == rounded.args.first() {
             rounded
         } else {
             answer::about(with_round_counts)
@@ -108,7 +109,7 @@ mod tests {
             exact.rounded().to_string()
         };
 
-        assert_eq!(rounded(4, 670), "4 of 670 requests fail");
+        assert_eq!(rounded(4, 1_570), "4 of 1570 requests fail");
         assert_eq!(rounded(163, 1_440), "About 160 of 1400 requests fail");
     }
 }

@@ -24,8 +24,23 @@ pub fn render(comparison: &Comparison, names: Both<&str>) -> String {
     } else {
         write_differences(&mut text, comparison);
     }
+    write_deciding_bugs(&mut text, comparison);
     write_common_findings(&mut text, comparison);
     text
+}
+
+/// Names the bugs of Docker that have decided only one of the runs.
+fn write_deciding_bugs(text: &mut String, comparison: &Comparison) {
+    let Both { a, b } = &comparison.verdicts;
+    for (name, own, other) in [("A", a, b), ("B", b, a)] {
+        let bugs = own.deciding_bugs.iter();
+        for bug in bugs.filter(|it| !other.deciding_bugs.contains(it)) {
+            let _ = writeln!(
+                text,
+                "\nOnly {name} is decided by a bug of Docker:\n  {bug}"
+            );
+        }
+    }
 }
 
 fn write_changes(text: &mut String, changes: &[ScenarioChange]) {

@@ -121,6 +121,8 @@ fn note_early_stops(columns: &mut [ExperimentColumn]) {
 /// Adds clients to one variant, which stop by `common_end`.
 fn add_to(column: &mut ExperimentColumn, needs: AddedClientNeeds, common_end: SimTime) {
     let periods = sending_periods(&column.scenario);
+    let answered = needs.answered.iter();
+    let answering: FlatSet<String> = answered.map(|it| it.entrance.name.clone()).collect();
     for deployed in needs.answered {
         let entrance_periods = clipped(&periods, deployed.ready_at..common_end);
         add_for_entrance(column, deployed, entrance_periods);
@@ -130,7 +132,7 @@ fn add_to(column: &mut ExperimentColumn, needs: AddedClientNeeds, common_end: Si
         let run_end = column.scenario.until.unwrap_or(SimTime::MAX);
         note_pauses(column, &periods, needs.until.min(run_end));
     }
-    note_untested_entrances(column, needs.run.swarm());
+    note_untested_entrances(column, needs.run.swarm(), &answering);
 }
 
 /// Returns the periods in which clients may send, in order. The first begins with the run.
@@ -226,11 +228,16 @@ fn add_for_entrance(
         name: deployed.entrance.name,
         services: deployed.services,
         periods,
+        never_answers: false,
     });
 }
 
 /// Names the entrances that got no client, and adds them to the coverage without any period.
-fn note_untested_entrances(column: &mut ExperimentColumn, swarm: &Swarm) {
+fn note_untested_entrances(
+    column: &mut ExperimentColumn,
+    swarm: &Swarm,
+    answering: &FlatSet<String>,
+) {
     let tested: FlatSet<&String> = column.tested_entrances().collect();
     let mut untested = swarm.entrances(ProxyRoutes::Reloaded);
     untested.retain(|entrance| !tested.contains(&&entrance.name));
@@ -250,6 +257,7 @@ fn note_untested_entrances(column: &mut ExperimentColumn, swarm: &Swarm) {
         let services = first_answers::services_of(swarm, &entrance);
         column.coverage.push(EntranceCoverage {
             services: services.iter().map(|it| it.name().to_owned()).collect(),
+            never_answers: !answering.contains(&entrance.name),
             name: entrance.name,
             periods: Vec::new(),
         });

@@ -6,6 +6,7 @@ use crate::base::collections::FlatSet;
 use crate::base::time::SimTime;
 use crate::run::availability::uptime::{ServiceOutage, ServiceUptime};
 use crate::run::report::traffic::{self, TrafficView};
+use crate::state::message::{Message, answer};
 use crate::swarm::Swarm;
 use crate::tools::variants::{FactTopic, VariantOutcome};
 
@@ -17,6 +18,8 @@ pub(super) struct EntranceCoverage {
     pub(super) services: FlatSet<String>,
     /// The scenario has a client for each period, in this order.
     pub(super) periods: Vec<Range<SimTime>>,
+    /// It has no client, because it has answered no probe.
+    pub(super) never_answers: bool,
 }
 
 impl EntranceCoverage {
@@ -82,4 +85,15 @@ pub(super) fn note_missed_outages(
             }
         }
     }
+}
+
+/// Names the entrances that never answer, although no outage of their services explains that.
+pub(super) fn silent_entrances(
+    coverage: &[EntranceCoverage],
+    uptimes: &[ServiceUptime],
+) -> impl Iterator<Item = Message> {
+    let silent = coverage.iter().filter(|it| it.never_answers);
+    silent
+        .filter(|it| !it.misses_outage(uptimes))
+        .map(|it| answer::never_answers(&it.name))
 }

@@ -523,7 +523,10 @@ impl Experiment {
         };
         let doubts = untried::emptied_registries(simulation.swarm(), &variant.facts);
         variant.untried.extend(doubts);
-        coverage::note_missed_outages(&column.coverage, &outcome.verdict.uptime, &mut variant);
+        let uptimes = &outcome.verdict.uptime;
+        let silences = coverage::silent_entrances(&column.coverage, uptimes);
+        variant.untried.extend(silences);
+        coverage::note_missed_outages(&column.coverage, uptimes, &mut variant);
         variant.first_event_at = premises.event_times.first().copied();
         let since = variant.first_event_at.unwrap_or_default();
         variant.bugs = deciding_bugs(simulation.swarm(), &outcome.traffic, since);

@@ -6,6 +6,7 @@ use expect_test::{expect, expect_file};
 use swarmlab_core::console::Console;
 use swarmlab_core::experiment::{Experiment, ExperimentEdit, ExperimentView, FactTopic};
 use swarmlab_core::lab::Lab;
+use swarmlab_core::report::document;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Budget, RunOptions};
 
@@ -29,7 +30,8 @@ fn bundled_experiments_pass_and_give_their_answers() {
                 .seeds(20)
                 .run();
             assert!(result.verdict.passes && result.rows[0].differs, "{result}");
-            let text = result.to_string();
+            // Only the full report is exact.
+            let text = document::text(&result.document(), 100);
             let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
             for variant in &result.variants {
                 let answer = variant.measured_answer.as_ref().unwrap_or(&variant.answer);
@@ -64,8 +66,8 @@ fn a_difference_that_chance_makes_is_not_blamed_on_the_change() {
     );
     expect![[r#"
         [
-            "web is down for 15s to 21.3s in 45 of 100 runs. The placement of web is 1 on worker2",
-            "web is down for 14.7s to 21.1s in 55 of 100 runs. The placement of web is 1 on worker1. web stays up in 45 of 100 runs",
+            "The placement of web is 1 on worker2. No running task is moved or replaced. worker1 is marked as down. web stays up. That is if worker1 has no task, as in 55 of 100 runs. In 45 runs with another placement, web can be down for a while",
+            "web is down for 14.7s to 21.1s. The placement of web is 1 on worker1. The task of web is replaced on worker1, after a gap of 14.7s to 21.1s. That is if worker2 has a task of web, as in 55 of 100 runs",
             "the difference is due to chance. In 100 runs of each, the variants behave alike",
         ]
     "#]]

@@ -89,36 +89,36 @@ fn a_note_takes_the_place_of_a_rule_or_a_cause_but_not_in_another_ending() {
     expect![[r#"
         8.000s question
         10.000s
-          [0, 1] worker1 lost power
+          [0, 1] worker1 loses power
           [0] web is down
           [1] only 1 of the 2 tasks of web serves
           [0, 1] note: Somebody pulls the plug.
         15.000s
           [0] note: Nobody knows yet.
-        19.985s
-          [0, 1] no heartbeat came from worker1, so the leader marked it as down
+        19.935s
+          [0, 1] worker1 is marked as down
           [0, 1] rule: The managers notice a dead node only by its missing heartbeats.
-        25.500s
+        25.435s
           [0] web is back after 15.4s
           [1] web has all its tasks again
-        27.500s conclusion
+        27.435s conclusion
     "#]]
     .assert_eq(&told(&playback(&scenario, 2, None)));
     expect![[r#"
         8.000s question
         10.000s
-          [0] worker1 lost power
-          [1] worker2 lost power
+          [0] worker1 loses power
+          [1] worker2 loses power
           [1] only 1 of the 2 tasks of web serves
           [0] cause: web is down because worker1 lost power at 10s
-        24.873s
-          [0] no heartbeat came from worker1, so the leader marked it as down
-          [1] no heartbeat came from worker2, so the leader marked it as down
+        24.823s
+          [0] worker1 is marked as down
+          [1] worker2 is marked as down
           [0, 1] rule: The managers notice a dead node only by its missing heartbeats.
-        30.400s
+        30.323s
           [0] web is back after 20.3s
           [1] web has all its tasks again
-        32.400s conclusion
+        32.323s conclusion
     "#]]
     .assert_eq(&told(&playback(&scenario, 2, Some(2))));
 }
@@ -135,14 +135,19 @@ variants: [{name: any}, {name: on-failure, set: [migrate.restart-condition=on-fa
 ",
     );
     expect![[r#"
-        10.150s question
-        12.150s
-          [0, 1] migrate.1 exited with code 0
+        10.100s question
+        12.100s
+          [0] migrate.1 exits with 0; the same for 2 replacements, about every 15.6s
+          [1] migrate.1 exits with 0
           [0] migrate is down
           [0] rule: By default, when a task's container ends, Swarm starts a new task after the restart delay.
+        17.600s
+          [0] migrate is back after 5.6s
         27.600s
           [0] cause: migrate is down because migrate.1 exited with code 0 at 27.6s
-        29.600s conclusion
+        33.200s
+          [0] migrate is back after 5.6s
+        35.200s conclusion
     "#]].assert_eq(&told(&playback(&scenario, 0, None)));
 }
 

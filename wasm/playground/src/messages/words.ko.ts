@@ -1294,6 +1294,7 @@ export const ko: Wording<OwnCode> = {
   "answer.healthy_node_marked": () => "정상 노드가 제때 매니저에 연결하지 못함",
   "answer.nothing_changes": () => "변화 없음",
   "answer.cannot_tell": ({ reason }) => `더는 알 수 없음: ${say(reason)}`,
+  "answer.never_answers": ({ entrance }) => `${entrance}에서 응답이 전혀 없음`,
   "answer.change_is_idle": () => "이 시나리오에서는 변경이 아무 효과가 없음",
   "answer.step_is_idle": ({ at_ns, why }) => `${duration(at_ns)}의 단계가 아무 효과가 없음 (${why})`,
   "answer.limits_unread": ({ name }) =>

@@ -72,6 +72,9 @@ pub(crate) fn remedy(bug: EngineBug) -> String {
             format!("Docker {fixed} fixes it, except for a node that is back within 5 s of a crash")
         }
         Some(fixed) => format!("Docker {fixed} fixes it"),
+        None if bug == EngineBug::OldClientRefused => {
+            "Docker intends this, and Traefik works again from 2.11.31 or 3.6.1".to_owned()
+        }
         None => format!("Docker {version} does not have it"),
     };
     // A node's own version wins over `--engine`, but not over `--vary`.

@@ -115,7 +115,7 @@ assumptions! {
         "a node that joins is like the last active one",
         "a node with `joined: false`";
     EngineBug "engine-bug",
-        "bugs that engines of these versions have do not strike",
+        "these services escape a bug that their engines have, and that is not simulated",
         "an `engine_version` with the fix, from `docs/reference/engine-bugs.md`";
     Entrances "entrances",
         "requests to these routes and host ports succeed while their services serve",

@@ -137,7 +137,7 @@ pub(crate) fn replies(
     let differing = notable.map(|it| it.row.key()).collect();
     let ratings: Vec<Rating> = samples.iter().map(|it| rate(it, request)).collect();
     let sameness = if ratings.iter().all(|it| *it == ratings[0]) {
-        sameness(&partition, &samples, rows)
+        sameness(&partition, &samples, rows, &short)
     } else {
         None
     };
@@ -233,6 +233,7 @@ fn sameness(
     partition: &VariantPartition,
     samples: &[VariantSample<'_>],
     rows: &[RowFacts<'_>],
+    answers: &[VariantAnswer<'_, '_>],
 ) -> Option<Message> {
     let [group] = &partition.groups[..] else {
         return None;
@@ -249,11 +250,14 @@ fn sameness(
             .iter()
             .all(|&it| samples[it].gap_between(&samples[group[0]]) == OutcomeGap::None)
     });
-    Some(if are_equal {
-        message::no_difference()
-    } else {
-        message::only_chance()
-    })
+    if !are_equal {
+        return Some(message::only_chance());
+    }
+
+    // An answer also states what has no row, such as the gap before a task is replaced.
+    let first = answers[0].sentences();
+    let have_one_answer = answers[1..].iter().all(|it| it.sentences() == first);
+    have_one_answer.then(message::no_difference)
 }
 
 impl VariantPartition {
