@@ -7,12 +7,8 @@ question:
     매니저 두 대가 꺼집니다. 남은 매니저는 web을 2개에서 6개로 늘리는 데 필요한 쿼럼을 유지할까요?
 measure: [quorum, requests, tasks]
 description:
-  en: |
-    Changes need a majority of the managers, so it takes five to survive two failures. Running tasks
-    serve on regardless.
-  ko: >-
-    변경에는 매니저의 과반수가 필요하므로, 두 대를 잃고도 버티려면 다섯 대가 있어야 합니다. 실행 중인
-    태스크는 계속 응답합니다.
+  en: A change needs a majority of the managers, so four tolerate no more failures than three.
+  ko: 변경에는 매니저의 과반수가 필요하므로, 네 대가 버티는 장애는 세 대와 같습니다.
 
 cluster:
   managers: [{name: manager, count: 3, availability: drain}]

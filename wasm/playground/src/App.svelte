@@ -257,8 +257,8 @@
   /* The first minute points at the marks that it explains. */
   [data-marks="tasks"] :global(:is(.task, .client)),
   [data-marks="slots"] :global(:is(.slots, .heartbeat)) {
-    outline: 3px solid var(--accent);
-    outline-offset: 1px;
+    outline: 2px solid var(--accent);
+    outline-offset: -1px;
     border-radius: 4px;
   }
   .time {

@@ -141,7 +141,20 @@ fn a_headline_passes_over_what_all_variants_share() {
     expect![[r#"
           ✗ one: web is down for about 15s
           ✓ two: web stays up
-    "#]].assert_eq(&headlines(&scenario));
+    "#]]
+    .assert_eq(&headlines(&scenario));
+}
+
+#[test]
+fn a_rollback_that_saves_the_requests_is_not_marked_as_the_harm() {
+    let text = include_str!("../../../../scenarios/what-if-the-new-version-answers-nobody.yaml");
+    let headlines = headlines(&parsed(
+        &text.replace("[requests, update]", "[update, requests]"),
+    ));
+    assert!(
+        headlines.contains("! health check: The update of api is rolled back"),
+        "{headlines}"
+    );
 }
 
 #[test]

@@ -81,13 +81,16 @@
 </Modal>
 
 <style>
+  :global(dialog[open]):has(.groups) {
+    width: min(92rem, 100vw - 2rem);
+  }
   .halves {
     display: flex;
     flex-wrap: wrap;
     gap: 0 2.5rem;
   }
   section {
-    flex: 1 1 16rem;
+    flex: 1 1 22rem;
     min-width: 0;
   }
   .groups {
@@ -113,7 +116,7 @@
   li button {
     width: 100%;
     padding-block: 0.4rem;
-    font-size: 15px;
+    font-size: 14px;
     text-align: left;
   }
   form {

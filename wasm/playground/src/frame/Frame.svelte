@@ -82,7 +82,7 @@
   @media (min-width: 1100px) {
     .lecture :global {
       .narrator.flat .sentence {
-        height: 14vh;
+        height: 12vh;
         font-size: 1.8vw;
       }
       .narrator.flat .steps {
@@ -104,8 +104,10 @@
     }
   }
   @media (min-width: 1800px) {
-    :global(.whole:has(.lecture) header),
-    .lecture :global(.timeline) {
+    :global(.page:has(.lecture) > header) {
+      zoom: 1.5;
+    }
+    .lecture :global(:is(.timeline, .stage)) {
       zoom: 2;
     }
   }

@@ -130,8 +130,8 @@ export const misplaced = (page: Page) =>
   });
 
 /** The texts that have fewer pixels on the screen than `sizeMin`. */
-export const smallTexts = (page: Page, sizeMin = 12, selector = ".page *") =>
-  page.locator(selector).evaluateAll((elements, least) => {
+export const smallTexts = (page: Page, sizeMin = 12) =>
+  page.locator(".page *").evaluateAll((elements, least) => {
     const hasText = (element: Element) =>
       [...element.childNodes].some((node) => node.nodeType === Node.TEXT_NODE && node.textContent?.trim());
     const sizeOf = (element: Element) =>

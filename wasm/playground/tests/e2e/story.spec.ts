@@ -329,7 +329,7 @@ test("on a projector the pictures have the whole width, and no control edits", a
   await expect(sheet(page)).toBeHidden();
   await expect(page.getByRole("button", { name: /^The variant/ })).toHaveCount(0);
   expect((await page.locator(".board").boundingBox())?.width).toBe(1920);
-  await expect.poll(() => smallTexts(page, 24, ".page :not(.stage *)")).toEqual([]);
+  await expect.poll(() => smallTexts(page, 24)).toEqual([]);
   expect(await overflowing(page)).toEqual([]);
   await expectAccessible(page);
 });

@@ -49,8 +49,8 @@ impl PlayedRun {
         let mut points = uptimes.flat_map(|it| &it.series);
         match points.rfind(|point| point.at_ns <= at) {
             Some(point) => share(
-                point.target().saturating_sub(point.available),
-                point.target(),
+                point.expected.saturating_sub(point.available),
+                point.expected,
             ),
             None => 0,
         }

@@ -17,7 +17,7 @@ pub(crate) struct AnswerHeadline {
     pub(crate) rating: Rating,
 }
 
-/// How badly something has gone in the shown run. Worse ones are greater.
+/// How badly something has gone. Worse ones are greater.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Trouble {
     severity: Option<(FindingSeverity, bool)>,
@@ -30,6 +30,7 @@ impl Trouble {
         let fact = statement.fact();
         let missing_task_count = match fact.map(|it| &it.meaning) {
             Some(&FactValue::Available { available, wanted }) => wanted.saturating_sub(available),
+            Some(&FactValue::Running { running, wanted }) => wanted.saturating_sub(running),
             _ => 0,
         };
         Self {
@@ -37,10 +38,6 @@ impl Trouble {
             missing_task_count,
             is_bad: statement.harm.is_some() || fact.is_some_and(|it| it.is_bad),
         }
-    }
-
-    fn worst_in(answer: &VariantAnswer<'_, '_>) -> Self {
-        answer.statements().map(Self::of).max().unwrap_or_default()
     }
 }
 
@@ -50,11 +47,15 @@ pub(super) fn headlines(
     answers: &[VariantAnswer<'_, '_>],
     is_sure: &[bool],
 ) -> Vec<AnswerHeadline> {
-    let troubles: Vec<Trouble> = answers.iter().map(Trouble::worst_in).collect();
+    let leads: Vec<_> = answers.iter().map(|it| lead(it, answers)).collect();
+    let troubles: Vec<Trouble> = leads
+        .iter()
+        .map(|lead| lead.map(Trouble::of).unwrap_or_default())
+        .collect();
 
     let mut headlines = Vec::new();
     for (index, answer) in answers.iter().enumerate() {
-        let Some(lead) = lead(answer, answers) else {
+        let Some(lead) = leads[index] else {
             let clause = answer.sentences().swap_remove(0);
             let rating = if is_sure[index] {
                 Rating::Good
@@ -65,8 +66,10 @@ pub(super) fn headlines(
             continue;
         };
 
-        let is_bad = Trouble::of(lead).is_bad;
-        let is_worst = troubles.iter().all(|other| *other <= troubles[index]);
+        let is_bad = troubles[index].is_bad;
+        // A harm that passes, such as a rollback, may be what prevents a serious one.
+        let is_lesser_evil = !has_serious_harm(answer) && answers.iter().any(has_serious_harm);
+        let is_worst = !is_lesser_evil && troubles.iter().all(|other| *other <= troubles[index]);
         let has_better = troubles.iter().any(|other| *other < troubles[index]);
         let rating = if is_bad && is_worst && (has_better || lead.harm.is_some()) {
             Rating::Bad
@@ -100,13 +103,17 @@ fn lead<'s, 'f>(
     distinctive.or_else(|| answer.statements().next())
 }
 
+/// Whether an answer states an outage, a loss of data or a harm that lasts.
+fn has_serious_harm(answer: &VariantAnswer<'_, '_>) -> bool {
+    let mut statements = answer.statements();
+    statements.any(|it| it.is_grave() || it.harm.is_some_and(|harm| harm.is_lasting))
+}
+
 /// Whether a good `lead` has a price that was asked about too, or fails in other runs.
 fn has_drawback(answer: &VariantAnswer<'_, '_>, lead: &Statement<'_>) -> bool {
-    let has_price = answer
-        .statements()
-        .any(|it| it.is_grave() || it.harm.is_some_and(|harm| harm.is_lasting));
     let mut statements = answer.sample.statements.iter();
-    has_price || statements.any(|it| it.harm.is_some() && !it.keys.is_disjoint(&lead.keys))
+    has_serious_harm(answer)
+        || statements.any(|it| it.harm.is_some() && !it.keys.is_disjoint(&lead.keys))
 }
 
 /// Words a statement with the numbers of the shown run. It counts the runs of all starts, and so
