@@ -1,7 +1,6 @@
 <script lang="ts">
   /** An experiment in the frame: the picture once for each variant, on one plan, each under one line of answer. */
   import { untrack } from "svelte";
-  import { MediaQuery } from "svelte/reactivity";
   import { frame } from "../frame/state.svelte";
   import { t } from "../messages";
   import { lastStop } from "../narrator/sentences";
@@ -11,13 +10,11 @@
   import { isJob } from "../simulation/standing";
   import Answer from "./Answer.svelte";
   import type { Experiment } from "./experiment.svelte";
+  import { showsOnePicture } from "./folding";
   import { texts } from "./texts";
 
   /** `leave` is called before another scenario is opened. */
   let { experiment, leave }: { experiment: Experiment; leave: () => Promise<void> } = $props();
-
-  /** With more variants, a phone shows all answers and one picture, since smaller ones could not be read. */
-  const PHONE_PICTURE_COUNT = 2;
 
   let { columns, outcomes } = $derived(experiment);
   let nodeCount = $derived(largest(columns, (column) => column.view?.nodes.length ?? 0));
@@ -44,7 +41,6 @@
     if (other) untrack(() => experiment.look(other));
   });
 
-  const phone = new MediaQuery("max-width: 699.9px");
   let restedAt = untrack(() => experiment.lead.now);
 
   // A picture that was unfolded by hand stays until the clock rests at another moment.
@@ -58,9 +54,8 @@
 
   /** Where only one picture is shown, makes it one that the narrator speaks of. */
   function unfoldNarrated(now: number) {
-    const showsOnePicture = phone.current && columns.length > PHONE_PICTURE_COUNT;
     // The console and the sheet belong to the shown variant, and must not change while they are in use.
-    if (!showsOnePicture || experiment.chosen || frame.isDrawerOpen) return;
+    if (!showsOnePicture(experiment) || experiment.chosen || frame.isDrawerOpen) return;
 
     const stop = lastStop(experiment.playback?.stops ?? [], now);
     if (!stop) return;
@@ -75,7 +70,7 @@
   {#each columns as column (column)}
     <section
       class="column"
-      class:folded={columns.length > PHONE_PICTURE_COUNT && column !== experiment.active}
+      class:folded={showsOnePicture(experiment) && column !== experiment.active}
       aria-label={column.name}
       data-at={column.frame?.now}
       data-fingerprint={column.frame?.fingerprint}

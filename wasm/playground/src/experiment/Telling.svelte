@@ -8,6 +8,7 @@
   import Prose from "../widgets/Prose.svelte";
   import type { Column } from "./column.svelte";
   import type { Experiment } from "./experiment.svelte";
+  import { showsOnePicture } from "./folding";
   import { notesInColumns } from "./notes";
   import { texts } from "./texts";
   import { translated } from "./written";
@@ -18,6 +19,7 @@
   interface Passage {
     /** Empty if it is about all of them. */
     names: string;
+    variants: number[];
     swarm: Column;
     events: Message[];
     comments: StopComment["text"][];
@@ -42,7 +44,7 @@
       const swarm = columns.find(({ index }) => variants.includes(index));
       const names = namesOf(variants);
       if (swarm && !passages.some((passage) => passage.names === names))
-        passages.push({ names, swarm, events: [], comments: [] });
+        passages.push({ names, variants, swarm, events: [], comments: [] });
       return swarm && passages.find((passage) => passage.names === names);
     }
 
@@ -58,6 +60,13 @@
     stop ? passagesOf({ ...stop, comments: stop.comments.filter((comment) => !movedNotes.includes(comment)) }) : [],
   );
   let hasComments = $derived(passages.some(({ comments }) => comments.length > 0));
+
+  /** Whether a passage is about pictures that are folded away, while another one is about the open picture. */
+  function isFolded(variants: number[]): boolean {
+    const open = experiment.active?.index ?? 0;
+    const speaksOfOpen = passages.some((passage) => passage.variants.includes(open));
+    return showsOnePicture(experiment) && speaksOfOpen && !variants.includes(open);
+  }
 
   /** Each answer once, with the columns that have it. */
   let answers = $derived.by(() => {
@@ -85,8 +94,8 @@
   {:else if isOver}
     <p class="small">{texts.counting}</p>
   {:else if stop}
-    {#each passages as { names, swarm, events, comments } (names)}
-      <p>
+    {#each passages as { names, variants, swarm, events, comments } (names)}
+      <p class:hidden={isFolded(variants)}>
         {#if names}<span class="small names">{names}:</span>{/if}
         {#each events as message, index (index)}
           <span class="event" class:small={hasComments}><Headline player={swarm} {message} /></span>

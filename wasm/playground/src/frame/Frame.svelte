@@ -82,7 +82,8 @@
   @media (min-width: 1100px) {
     .lecture :global {
       .narrator.flat .sentence {
-        height: 12vh;
+        height: auto;
+        min-height: 12vh;
         font-size: 1.8vw;
       }
       .narrator.flat .steps {

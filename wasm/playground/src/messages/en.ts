@@ -85,7 +85,7 @@ export const en = {
   clientAbout: (client: string, to: string) => `Requests from ${client} to ${to}`,
   beginsAt: (when: string) => `from ${when}`,
   answered: (count: number) => `${count}/s answered`,
-  unanswered: (count: number) => `${count} wait`,
+  unanswered: (count: number) => `${count} waiting`,
   fates: {
     refused: (count: number) => `${count} refused`,
     reset: (count: number) => `${count} cut off`,

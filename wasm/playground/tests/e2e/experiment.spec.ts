@@ -303,6 +303,7 @@ test("an experiment on a phone, in Korean", async ({ page }) => {
   await seek(page, 41);
   await expect(page.locator(".happened p:has(.comment) .names")).toContainText("4");
   await expect(page.getByRole("article", { name: /^manager/ })).toHaveCount(4);
+  await expect(page.locator(".happened p:not(.hidden) .names", { hasText: "5" })).toHaveCount(0);
 });
 
 test("an answer judges whole runs, the rows tell the played one, and the lanes show the update and the outage", async ({
