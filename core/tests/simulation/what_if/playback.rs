@@ -183,7 +183,8 @@ fn a_headline_answers_what_was_asked_and_no_cure_has_the_mark_of_its_harm() {
           ✗ 3 managers: The quorum is lost
           ✗ 4 managers: The quorum is lost
           ✓ 5 managers: The quorum is kept
-    "#]].assert_eq(&all);
+    "#]]
+    .assert_eq(&all);
 }
 
 #[test]
@@ -194,6 +195,25 @@ fn a_headline_passes_over_what_all_variants_share() {
           ✓ two: web stays up
     "#]]
     .assert_eq(&headlines(&scenario));
+}
+
+#[test]
+fn without_a_measure_a_headline_is_not_about_a_harmless_difference() {
+    let scenario = parsed(
+        "
+cluster: {managers: [{name: m, availability: drain}], workers: 2}
+until: 1m
+traffic: [{name: people, to: 80, nodes: [m], rate: 10, from: 5s, until: 1m}]
+steps:
+- {at: 1s, run: docker service create -d --name web --replicas 4 -p 80:80 nginx}
+- {at: 10s, crash: worker1}
+variants: [{name: two}, {name: three, set: [workers=3]}]
+",
+    );
+    assert_eq!(
+        headlines(&scenario),
+        "  ✓ two: web stays up\n  ✓ three: web stays up\n"
+    );
 }
 
 #[test]

@@ -311,7 +311,7 @@ test("a course page has the height of the sheet, and no word of a table is broke
   await goOnTo(page, /web-alb was scaled from 4 to 5 replicas/);
   expect((await page.locator(".reader .scroll").boundingBox())?.height).toBeGreaterThan(440);
 
-  const image = page.locator(".output .cells > span", { hasText: "dockersamples/visualizer" });
+  const image = page.locator(".block .cells > span", { hasText: "dockersamples/visualizer" });
   const lineCounts = await image.evaluate((cell) =>
     [...cell.childNodes].map((part) => {
       const range = new Range();

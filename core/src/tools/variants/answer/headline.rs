@@ -46,8 +46,12 @@ impl Trouble {
 pub(super) fn headlines(
     answers: &[VariantAnswer<'_, '_>],
     is_sure: &[bool],
+    has_measure: bool,
 ) -> Vec<AnswerHeadline> {
-    let leads: Vec<_> = answers.iter().map(|it| lead(it, answers)).collect();
+    let leads: Vec<_> = answers
+        .iter()
+        .map(|it| lead(it, answers, has_measure))
+        .collect();
     let troubles: Vec<Trouble> = leads
         .iter()
         .map(|lead| lead.map(Trouble::of).unwrap_or_default())
@@ -86,10 +90,12 @@ pub(super) fn headlines(
 }
 
 /// Returns the first statement of an answer that some other variant does not share, or else its
-/// first. A scenario that does not run as written has none.
+/// first. Without a measure, only a harm is worth that preference. A scenario that does not run as
+/// written has none.
 fn lead<'s, 'f>(
     answer: &VariantAnswer<'s, 'f>,
     all_answers: &[VariantAnswer<'_, '_>],
+    has_measure: bool,
 ) -> Option<&'s Statement<'f>> {
     if answer.sample.runs[answer.shown].has_error() {
         return None;
@@ -99,7 +105,10 @@ fn lead<'s, 'f>(
         let mut others = all_answers.iter();
         others.all(|other| other.states(&|it| it.sentence == statement.sentence))
     };
-    let distinctive = answer.statements().find(|it| !is_shared(it));
+    let distinctive = answer
+        .statements()
+        .filter(|it| has_measure || it.harm.is_some())
+        .find(|it| !is_shared(it));
     distinctive.or_else(|| answer.statements().next())
 }
 

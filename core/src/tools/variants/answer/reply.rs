@@ -145,7 +145,7 @@ pub(crate) fn replies(
     };
 
     let is_sure: Vec<bool> = samples.iter().map(|it| is_sure(it, request)).collect();
-    let headlines = headlines(&answers, &is_sure);
+    let headlines = headlines(&answers, &is_sure, !request.measure.is_empty());
 
     let mut replies = vec![VariantReply::for_idle_baseline(); runs.first.len()];
     for (position, &variant) in printed.iter().enumerate() {
