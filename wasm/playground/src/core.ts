@@ -4016,6 +4016,9 @@ export interface MessageArgs {
   /** The runs do not try what was asked.
    * @example Cannot tell more, because {reason} */
   "answer.cannot_tell": { reason: Message };
+  /** A published port or a route of a proxy.
+   * @example {entrance} never answers */
+  "answer.never_answers": { entrance: string };
   /** A variant runs as the baseline does.
    * @example the change has no effect in this scenario */
   "answer.change_is_idle": Record<never, never>;
@@ -5308,6 +5311,7 @@ type LaterMessageCode =
   | "answer.healthy_node_marked"
   | "answer.nothing_changes"
   | "answer.cannot_tell"
+  | "answer.never_answers"
   | "answer.change_is_idle"
   | "answer.step_is_idle"
   | "answer.limits_unread"

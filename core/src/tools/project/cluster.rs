@@ -132,8 +132,13 @@ impl StackProject {
         }
     }
 
-    /// Gives a cluster the caller's version of Docker, or else the owner's if it states none.
-    pub(super) fn install_engine_on(&self, cluster: &mut ParsedScenario) {
+    /// Gives a cluster the owner's shared paths, and the caller's version of Docker, or else the
+    /// owner's if it states none.
+    pub(super) fn apply_facts_to(&self, cluster: &mut ParsedScenario) {
+        if let Some(facts) = &self.facts {
+            cluster.shared_paths.add(&facts.shared_paths);
+        }
+
         if let Some(choice) = self.engine {
             cluster.choose_engine(choice);
         } else if cluster.engines.choice.is_none()

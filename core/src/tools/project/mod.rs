@@ -264,10 +264,7 @@ impl StackProject {
         self.stacks = Deployment::in_order(&self.stacks, &self.client);
         plan::share_variables(cluster, &self.client);
         cluster.files.extend(self.files.clone());
-        if let Some(facts) = &self.facts {
-            cluster.shared_paths.add(&facts.shared_paths);
-        }
-        self.install_engine_on(cluster);
+        self.apply_facts_to(cluster);
     }
 
     /// The cluster with the deployment of all stacks as its last step. `varied` are variables that

@@ -412,7 +412,7 @@ fn generate_cluster(
         let networks = deployment.networks(client).created;
         created_networks.extend(networks);
         cluster.files.extend(lone.project.files.clone());
-        lone.project.install_engine_on(&mut cluster);
+        lone.project.apply_facts_to(&mut cluster);
     }
 
     // The caller's variables are the same for all stacks.
