@@ -70,6 +70,7 @@ pub(crate) struct MemoryUser<'s> {
     pub(crate) task: Option<TaskId>,
     /// None if its machine is outside of a swarm.
     pub(crate) node: Option<NodeId>,
+    pub(crate) usage: MemoryUse,
 }
 
 impl MemoryLedger {
@@ -163,6 +164,7 @@ impl Swarm {
                 spec: self.container_by_key(key)?.spec,
                 task: key.task(),
                 node: entry.node,
+                usage: entry.usage,
             })
         })
     }

@@ -338,6 +338,28 @@ export interface ComparisonView {
   results: Difference[];
 }
 
+/** A task with its condition. */
+export interface ConditionSight {
+  /** What holds the task back or has ended it. */
+  condition: TaskCondition;
+  /** The task's number. */
+  task: number;
+}
+
+/** The memory of one container. */
+export interface ContainerMemory {
+  /** What it uses at the node's `at_ns`, or what it needed when it was killed. */
+  bytes: number;
+  /** Why the kernel has killed it. Absent while it runs. */
+  kill: MemoryKill | null;
+  /** How fast that grows until the next event. */
+  leak_bytes_per_second: number;
+  /** The container's limit, if it has one. */
+  limit_bytes: number | null;
+  /** The number of the container's task. Absent for a plain container. */
+  task: number | null;
+}
+
 /** The leader's view of a swarm at a moment. */
 export interface ControlLoop {
   /** The mean time between two heartbeats of a node. The model does not fix the moments of single heartbeats. */
@@ -394,6 +416,16 @@ export interface CutView {
 
 /** What becomes of the data of a task that is replaced, the mildest first. */
 export type DataOutcome = "none" | "shared" | "kept" | "per-node" | "at-risk" | "may-be-lost" | "left-behind" | "lost";
+
+/** A task that gets requests of a client and does not answer them, because it is gone, cannot be reached, does not listen or is overloaded. */
+export interface DeadEndSight {
+  /** The name of the client. */
+  client: string;
+  /** The number of the node that sends the requests on to the task. */
+  entry: number;
+  /** The task's number. */
+  task: number;
+}
 
 /** A simulated bug of Docker that has changed what happened in a run. */
 export interface DecidingBug {
@@ -735,6 +767,18 @@ export interface GoalView {
 /** Whether the heartbeats of a node arrive. */
 export type HeartbeatState = "beating" | "connecting" | "silent";
 
+/** An image that the newest task of a slot needs, and that its node cannot pull. */
+export interface ImageSight {
+  /** Whether the node has an image of that name. */
+  is_present: boolean;
+  /** The name by which the task asks for the image: `web:1`, or `web@sha256:...`. */
+  needed: string;
+  /** The node's number. */
+  node: number;
+  /** If it has none, another name of the same repository that it has. */
+  other_name: string | null;
+}
+
 /** The result of an import, with its diagnostics in words. */
 export interface ImportView {
   /** The errors, one line each. */
@@ -896,7 +940,11 @@ export interface MarkdownPage {
 export interface Mechanism {
   /** The next time at which a task starts or stops listening, in nanoseconds. This view then changes without an event. Absent if there is no such time, or if `lacks_details`. */
   changes_at_ns: number | null;
-  /** Whether `refusing`, `networks`, `volumes`, `standalones` and `memory` are left empty because the swarm is too large. */
+  /** The tasks that wait for a health check, or whose state hides why they have ended. */
+  conditions: ConditionSight[];
+  /** The tasks to which the routing mesh sends requests that they do not answer. */
+  dead_ends: DeadEndSight[];
+  /** Whether `refusing`, `dead_ends`, `conditions`, `networks`, `volumes`, `standalones`, `memory` and `reservations` are left empty because the swarm is too large. */
   lacks_details: boolean;
   /** Whether `updates` is left empty because the swarm is too large. */
   lacks_updates: boolean;
@@ -914,6 +962,8 @@ export interface Mechanism {
   registries: RegistrySight | null;
   /** The last request of a program such as `curl`. */
   request: RequestSight | null;
+  /** The memory that the tasks of each node have reserved. */
+  reservations: ReservationSight[];
   /** A few sentences on whether the services have their tasks. Empty if `lacks_updates`. */
   situation: Message[];
   /** The containers that no task manages. */
@@ -926,10 +976,15 @@ export interface Mechanism {
   volumes: VolumeSight[];
 }
 
+/** Why the kernel has killed a container. */
+export type MemoryKill = "over_limit" | "node_full";
+
 /** The memory that the containers of a node use. */
 export interface MemorySight {
   /** The time of `used_bytes`. */
   at_ns: number;
+  /** The running containers, and then those that were killed for memory and whose successors have not started yet. */
+  containers: ContainerMemory[];
   /** How fast that grows until the next event. */
   leak_bytes_per_second: number;
   /** The node's number. */
@@ -6282,6 +6337,8 @@ export interface RegistrySight {
   closed_ports: number[];
   /** The hosts that events have stopped; with `are_all_stopped`, those that they have started again. */
   exceptions: string[];
+  /** The images of these registries that tasks ask their nodes for. Empty in a large swarm. */
+  images: ImageSight[];
 }
 
 /** The changes that were tried against a finding. */
@@ -6378,6 +6435,18 @@ export interface Requests {
   total: Counts;
   /** The paths of the requests in the second. Empty if there are too many. */
   ways: WayView[];
+}
+
+/** The memory that a task reserves on a node, or would have to. */
+export interface ReservationSight {
+  /** What the task reserves. */
+  bytes: number;
+  /** Whether the task waits for a node, and this one has too little memory left for it. A node lists only the first such task. */
+  lacks_room: boolean;
+  /** The node's number. */
+  node: number;
+  /** The task's number. */
+  task: number;
 }
 
 /** A node that passed the filters, and did not get the task. */
@@ -6756,6 +6825,9 @@ export interface StoryView {
 /** What a finding is about. */
 export type SubjectKind = "swarm" | "service" | "node" | "network" | "client" | "expectation";
 
+/** What holds a task back or has ended it. */
+export type TaskCondition = "awaits_health" | "unhealthy" | "out_of_memory" | "lacks_image";
+
 /** The version of a task during an update. */
 export interface TaskVersion {
   /** The task's image. */
@@ -7079,6 +7151,8 @@ export interface VolumeSight {
   is_left_behind: boolean;
   /** Whether a running container has mounted the volume. */
   is_used: boolean;
+  /** Whether the volume was created empty for a replica whose data is on another node. */
+  lacks_earlier_data: boolean;
   /** The volume's name. */
   name: string;
   /** The number of the volume's node. */

@@ -129,6 +129,24 @@ impl ContainerOf<'_> {
         Some(MemoryDemand { usage, changes_at })
     }
 
+    /// Returns what the process was about to use when the kernel killed it. That is all that its
+    /// image states, even if it had not filled it yet.
+    pub(crate) fn memory_needed_at_end(&self, context: &Context) -> Option<u64> {
+        let (ended_at, _) = self.container.end?;
+        let filled_at = self.container.started_at? + FILL_AFTER_NS + FILL_NS;
+        let stated = memory_of(context, self.spec)?;
+
+        let leaking_ns = ended_at
+            .since(filled_at)
+            .saturating_sub(self.container.paused_ns(ended_at));
+        let usage = MemoryUse {
+            since: SimTime::ZERO,
+            nano_bytes: u128::from(stated.initial_bytes()) * NANO_PER_BYTE,
+            bytes_per_second: stated.leak_bytes_per_second().into(),
+        };
+        Some(usage.bytes_at(SimTime(leaking_ns)))
+    }
+
     /// Returns the memory that the container uses now, as far as its image states that.
     pub(crate) fn memory_bytes(&self, context: &Context) -> u64 {
         self.memory_demand(context)

@@ -58,7 +58,8 @@ pub(crate) use memory::{MemoryDemand, MemoryUse, memory_limit_bytes};
 pub(crate) use port::Listening;
 
 pub(crate) use pull::{
-    DENIED, PullError, connection_error, note_use, origin_of, pull, resolve, use_image,
+    DENIED, PullError, connection_error, find as find_image, note_use, origin_of, pull, resolve,
+    use_image,
 };
 pub use signal::{KILL, TERM, signal_number};
 

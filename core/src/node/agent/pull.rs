@@ -234,7 +234,7 @@ pub(crate) fn note_use(context: &mut Context, host: &str, reference: &str, diges
 }
 
 /// The machine's image for a container: by digest if the spec is pinned, otherwise by name.
-pub(super) fn find<'s>(store: &'s ImageStore, container: &ContainerSpec) -> Option<&'s LocalImage> {
+pub(crate) fn find<'s>(store: &'s ImageStore, container: &ContainerSpec) -> Option<&'s LocalImage> {
     match &container.pull.digest {
         Some(digest) => store.with_digest(digest),
         None => store.named(&local_name(&container.image)),

@@ -137,6 +137,11 @@ impl Mesh {
         self.revision
     }
 
+    /// Returns the tasks that get new connections from the table at an index.
+    pub(crate) fn open_tasks(&self, number: u32) -> impl Iterator<Item = TaskId> {
+        self.tables[number as usize].open()
+    }
+
     /// The table at an index.
     pub(crate) fn table(&mut self, number: u32) -> &mut BackendTable {
         &mut self.tables[number as usize]

@@ -298,6 +298,18 @@ impl EntryPoint {
         }
     }
 
+    /// Returns the paths among which the node balanced new connections when its table was last
+    /// updated.
+    pub(super) fn open_paths(&self, mesh: &Mesh, backends: &[Backend]) -> Vec<BackendPath> {
+        let Some(table) = self.table else {
+            return Vec::new();
+        };
+
+        let open: Vec<TaskId> = mesh.open_tasks(table).collect();
+        let is_open = |path: &BackendPath| open.contains(&backends[path.backend as usize].task);
+        self.paths.iter().copied().filter(is_open).collect()
+    }
+
     /// Picks the backend for a new connection. The backend table must be up to date.
     #[inline]
     pub(super) fn pick_backend(

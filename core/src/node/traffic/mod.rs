@@ -19,6 +19,7 @@ mod attempt;
 mod backend;
 mod client;
 mod connection;
+mod dead_ends;
 mod destination;
 mod entry_point;
 mod exits;

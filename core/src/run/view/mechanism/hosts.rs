@@ -1,11 +1,12 @@
-//! What is on the nodes beside tasks: networks, volumes, standalone containers and the use of
-//! memory; and the registries that they cannot reach.
+//! What is on the nodes beside tasks: networks, volumes and standalone containers.
 
 use serde::Serialize;
 
+use super::slot_mates;
 use crate::base::ids::NodeId;
+use crate::base::time::SimTime;
 use crate::node::agent::stays_on_node;
-use crate::state::model::{MountType, Network, TaskState};
+use crate::state::model::{MountType, Network, Task, TaskState};
 use crate::swarm::Swarm;
 
 /// A network of the swarm.
@@ -46,6 +47,8 @@ pub struct VolumeSight {
     /// Whether the volume's data stays on this node unused, while a container on another node uses
     /// a volume of the same name.
     pub is_left_behind: bool,
+    /// Whether the volume was created empty for a replica whose data is on another node.
+    pub lacks_earlier_data: bool,
 }
 
 /// A container that no task manages.
@@ -61,67 +64,6 @@ pub struct StandaloneSight {
     pub image: String,
     /// Whether the container runs.
     pub is_running: bool,
-}
-
-/// The memory that the containers of a node use.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[non_exhaustive]
-pub struct MemorySight {
-    /// The node's number.
-    pub node: u32,
-    /// What the containers use at `at_ns`.
-    pub used_bytes: u64,
-    /// How fast that grows until the next event.
-    pub leak_bytes_per_second: u64,
-    /// The time of `used_bytes`.
-    pub at_ns: u64,
-}
-
-/// The registries that are away.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[non_exhaustive]
-pub struct RegistrySight {
-    /// Whether an event has stopped all registries.
-    pub are_all_stopped: bool,
-    /// The hosts that events have stopped; with `are_all_stopped`, those that they have started
-    /// again.
-    pub exceptions: Vec<String>,
-    /// The published ports of the registries that run in the swarm and do not serve.
-    pub closed_ports: Vec<u32>,
-}
-
-pub(super) fn memory(swarm: &Swarm) -> Vec<MemorySight> {
-    let context = &swarm.kernel;
-    if context.image_memory.is_empty() {
-        return Vec::new();
-    }
-
-    let sights = context.store.nodes().map(|node| {
-        let usage = swarm.memory_use(node.id);
-        MemorySight {
-            node: node.id.0,
-            used_bytes: usage.bytes_at(usage.since),
-            leak_bytes_per_second: usage.leak_bytes_per_second(),
-            at_ns: usage.since.as_nanos(),
-        }
-    });
-    sights.collect()
-}
-
-pub(super) fn registries(swarm: &Swarm) -> Option<RegistrySight> {
-    let stopped = swarm.kernel.images.stopped_registries();
-    let closed_ports: Vec<u32> = swarm.closed_registry_ports().collect();
-    if stopped.is_empty() && closed_ports.is_empty() {
-        return None;
-    }
-
-    Some(RegistrySight {
-        are_all_stopped: stopped.is_default,
-        exceptions: stopped.exceptions.iter().cloned().collect(),
-        closed_ports,
-    })
 }
 
 pub(super) fn networks(swarm: &Swarm) -> Vec<NetworkSight> {
@@ -180,9 +122,34 @@ pub(super) fn volumes(swarm: &Swarm) -> Vec<VolumeSight> {
             is_left_behind: !is_used
                 && stays_on_node(volume)
                 && mounted.iter().any(|(_, other)| other == name),
+            lacks_earlier_data: stays_on_node(volume)
+                && lacks_earlier_data(swarm, node, name, volume.created_at),
         }
     });
     volumes.collect()
+}
+
+/// Whether a volume was created for a task whose slot had an older one of that name elsewhere.
+fn lacks_earlier_data(swarm: &Swarm, node: NodeId, name: &str, created_at: SimTime) -> bool {
+    let context = &swarm.kernel;
+    let mounts_it = |task: &Task| {
+        let mut mounts = task.spec.container.mounts.iter();
+        mounts.any(|mount| mount.kind == MountType::Volume && mount.source == name)
+    };
+    let has_older_volume = |task: &Task| {
+        let host = task.node_id.and_then(|id| context.store.node(id));
+        let volumes = host.and_then(|it| context.volumes.get(it.hostname()));
+        let volume = volumes.and_then(|it| it.get(name));
+        volume.is_some_and(|it| it.created_at < created_at)
+    };
+
+    let tasks = context.store.tasks_of_node(node);
+    let mut creators = tasks.filter(|task| mounts_it(task) && task.meta.created_at <= created_at);
+    creators.any(|creator| {
+        slot_mates(swarm, creator).any(|earlier| {
+            earlier.id < creator.id && mounts_it(earlier) && has_older_volume(earlier)
+        })
+    })
 }
 
 /// Returns the names of the volumes that the running containers of a node have mounted.

@@ -1,24 +1,29 @@
 //! What the parts of a swarm are doing at a moment, for the playground to draw over its picture.
 //!
 //! `update` has rolling updates, `quorum` the managers, `request` the path of the last request, and
-//! `hosts` what else is on the nodes. `situation` has what the narrator says about the present, and
+//! `hosts` what else is on the nodes. `memory`, `registries` and `conditions` have the causes that
+//! the states of tasks hide. `situation` has what the narrator says about the present, and
 //! `control_loop` the leader's slots and the heartbeats.
 
+mod conditions;
 mod control_loop;
 mod hosts;
+mod memory;
 mod quorum;
+mod registries;
 mod request;
 mod situation;
 mod update;
 
+pub use conditions::{ConditionSight, TaskCondition};
 pub use control_loop::{
     ControlLoop, HeartbeatState, NodeHeartbeat, ReplicaSlot, ReplicaSlotState, ServiceSlots,
 };
-pub use hosts::{
-    MemorySight, NetworkMember, NetworkSight, RegistrySight, StandaloneSight, VolumeSight,
-};
+pub use hosts::{NetworkMember, NetworkSight, StandaloneSight, VolumeSight};
+pub use memory::{ContainerMemory, MemoryKill, MemorySight, ReservationSight};
 pub use quorum::{ElectionTimeout, QuorumSight, QuorumState, VoterRole, VoterSight};
-pub use request::{BackendSight, RequestEnd, RequestSight};
+pub use registries::{ImageSight, RegistrySight};
+pub use request::{BackendSight, DeadEndSight, RequestEnd, RequestSight};
 pub use situation::RunningTimer;
 pub use update::{TaskVersion, UpdateSight, UpdateWait, UpdateWaitKind};
 
@@ -59,6 +64,10 @@ pub struct Mechanism {
     pub refusing: Vec<u32>,
     /// The numbers of the tasks for which a request has to wait more than a second.
     pub overloaded: Vec<u32>,
+    /// The tasks to which the routing mesh sends requests that they do not answer.
+    pub dead_ends: Vec<DeadEndSight>,
+    /// The tasks that wait for a health check, or whose state hides why they have ended.
+    pub conditions: Vec<ConditionSight>,
     /// The overlay networks of the swarm, without the ingress network.
     pub networks: Vec<NetworkSight>,
     /// The local volumes of all nodes.
@@ -67,10 +76,12 @@ pub struct Mechanism {
     pub standalones: Vec<StandaloneSight>,
     /// The memory that the containers of each node use. Empty if no image states its memory.
     pub memory: Vec<MemorySight>,
+    /// The memory that the tasks of each node have reserved.
+    pub reservations: Vec<ReservationSight>,
     /// The registries that refuse connections. Absent if all answer.
     pub registries: Option<RegistrySight>,
-    /// Whether `refusing`, `networks`, `volumes`, `standalones` and `memory` are left empty because
-    /// the swarm is too large.
+    /// Whether `refusing`, `dead_ends`, `conditions`, `networks`, `volumes`, `standalones`,
+    /// `memory` and `reservations` are left empty because the swarm is too large.
     pub lacks_details: bool,
     /// Whether `updates` is left empty because the swarm is too large.
     pub lacks_updates: bool,
@@ -108,11 +119,14 @@ pub fn of(simulation: &Simulation) -> Mechanism {
         request: request::sight(swarm),
         refusing: listening.refusing,
         overloaded: overloaded.map(|task| task.0).collect(),
+        dead_ends: empty_unless(shows_details, || request::dead_ends(swarm)),
+        conditions: empty_unless(shows_details, || conditions::sights(swarm)),
         networks: empty_unless(shows_details, || hosts::networks(swarm)),
         volumes: empty_unless(shows_details, || hosts::volumes(swarm)),
         standalones: empty_unless(shows_details, || hosts::standalones(swarm)),
-        memory: empty_unless(shows_details, || hosts::memory(swarm)),
-        registries: hosts::registries(swarm),
+        memory: empty_unless(shows_details, || memory::uses(swarm)),
+        reservations: empty_unless(shows_details, || memory::reservations(swarm)),
+        registries: registries::sight(swarm, shows_details),
         lacks_details: !shows_details,
         lacks_updates: !shows_updates,
         changes_at_ns: listening.changes_at.map(SimTime::as_nanos),
@@ -124,6 +138,13 @@ pub fn of(simulation: &Simulation) -> Mechanism {
 /// Computes a part of the view only if the swarm is small enough for it to be shown.
 fn empty_unless<T: Default>(is_shown: bool, compute: impl FnOnce() -> T) -> T {
     if is_shown { compute() } else { T::default() }
+}
+
+/// Returns the tasks that have the slot of a task, including that one.
+fn slot_mates<'s>(swarm: &'s Swarm, task: &'s Task) -> impl Iterator<Item = &'s Task> {
+    let service = task.service_id.into_iter();
+    let mates = service.flat_map(|id| swarm.kernel.store.tasks_of_slot(id, task.slot_key()));
+    mates.map(|mate| &**mate)
 }
 
 /// Which running tasks accept no connections, and until when that holds.

@@ -1,5 +1,5 @@
 //! One request, hop by hop: where it entered, the load balancer's backends there, and the task that
-//! got it.
+//! got it. For the clients of a scenario, also the tasks that get requests and do not answer.
 
 use serde::Serialize;
 
@@ -81,6 +81,30 @@ pub enum RequestEnd {
     Lost,
     /// The receiver accepted the connection and did not answer.
     Unanswered,
+}
+
+/// A task that gets requests of a client and does not answer them, because it is gone, cannot be
+/// reached, does not listen or is overloaded.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct DeadEndSight {
+    /// The name of the client.
+    pub client: String,
+    /// The number of the node that sends the requests on to the task.
+    pub entry: u32,
+    /// The task's number.
+    pub task: u32,
+}
+
+pub(super) fn dead_ends(swarm: &Swarm) -> Vec<DeadEndSight> {
+    let dead_ends = swarm.traffic.dead_ends(&swarm.mesh, swarm.kernel.now);
+    let sights = dead_ends.into_iter().map(|dead_end| DeadEndSight {
+        client: dead_end.client.to_owned(),
+        entry: dead_end.entry.0,
+        task: dead_end.task.0,
+    });
+    sights.collect()
 }
 
 /// Returns the path of the last request, or `None` if there has been none.
