@@ -12,14 +12,17 @@
     colour: string;
     figure?: Livery["figure"];
     trouble?: Trouble | undefined;
+    /** Whether the task waits for its health check. */
+    isChecked?: boolean;
   }
-  let { look, colour, figure = "circle", trouble }: Props = $props();
+  let { look, colour, figure = "circle", trouble, isChecked = false }: Props = $props();
 </script>
 
 <i
   class="glyph {look}"
   class:troubled={trouble}
   class:barred={trouble === "refusing"}
+  class:checked={isChecked && !trouble}
   data-figure={figure}
   style:color={colour}
 ></i>
@@ -73,8 +76,8 @@
     background: color-mix(in srgb, currentColor 28%, transparent);
   }
 
-  /* A tick, a cross, an exclamation mark and a slash. All stay upright on a diamond. */
-  :is(.complete, .failed, .troubled)::after {
+  /* A tick, a cross, a plus, an exclamation mark and a slash. All stay upright on a diamond. */
+  :is(.complete, .failed, .checked, .troubled)::after {
     content: "";
     display: block;
     height: 100%;
@@ -90,6 +93,13 @@
     --stroke: transparent 42%, var(--down) 0 58%, transparent 0;
     background: linear-gradient(45deg, var(--stroke)), linear-gradient(-45deg, var(--stroke));
     scale: 0.75;
+  }
+  .checked::after {
+    --arm: linear-gradient(var(--good) 0 0) center no-repeat;
+    background: var(--arm), var(--arm);
+    background-size:
+      0.18em 0.56em,
+      0.56em 0.18em;
   }
   .troubled {
     --sign: var(--down);

@@ -16,6 +16,7 @@
   import Requests from "./requests/Requests.svelte";
   import Heartbeats from "./wires/Heartbeats.svelte";
   import Messages from "./wires/Messages.svelte";
+  import Registry from "./wires/Registry.svelte";
 
   interface Props {
     player: Player;
@@ -55,6 +56,7 @@
   {/each}
 
   {#if plan.clients.length > 0}<Requests {drawing} />{/if}
+  {#if plan.registry}<Registry {drawing} box={plan.registry} />{/if}
   <Heartbeats {drawing} />
 
   {#each nodes as node (node.id)}

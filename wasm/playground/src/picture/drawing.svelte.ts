@@ -1,9 +1,9 @@
 /** One swarm on one plan: where its nodes and tasks are at this moment. Nothing is measured in the document. */
 import { seatKeys } from "../simulation/census";
 import type { Player } from "../simulation/player.svelte";
-import { isShown, renewed, type Task } from "../simulation/tasks";
+import { renewed, shownTasks, type Task } from "../simulation/tasks";
 import { centre, type Point } from "./layout/geometry";
-import { cellAt, type Plan, type Seat } from "./layout/plan";
+import { cellAt, markAt, type Plan, type Seat } from "./layout/plan";
 import { wire } from "./layout/routes";
 import { filledRacks, type FilledRack } from "./nodes/slots";
 
@@ -40,8 +40,7 @@ export class Drawing {
 
     let drawn: Task[] = [];
     this.#tasksByNode = $derived.by(() => {
-      const shown = player.tasks.filter((task) => isShown(task, player.fadeMs));
-      drawn = renewed(shown, drawn).sort(byServiceAndSlot);
+      drawn = renewed(shownTasks(player.tasks, player.fadeMs), drawn).sort(byServiceAndSlot);
 
       const byNode = new Map<number | null, Task[]>(nodes.map(({ id }) => [id, []]));
       for (const task of drawn) byNode.get(task.node)?.push(task);
@@ -60,15 +59,18 @@ export class Drawing {
     return start && end ? wire(this.plan, start, end) : [];
   }
 
-  /** Returns the centre of a task's mark on its card. */
-  markOf(task: number | null): Point | undefined {
+  /** Returns the node of a task that is drawn, its seat, and the task's place on the card. */
+  placeOf(task: number | null): { node: number; seat: Seat; index: number } | undefined {
     const node = this.player.task(task)?.node ?? -1;
     const seat = this.seats.get(node);
     const index = this.tasksOn(node).findIndex(({ id }) => id === task);
-    if (!seat || index < 0) return undefined;
+    return seat && index >= 0 ? { node, seat, index } : undefined;
+  }
 
-    const cell = cellAt(seat.tasks, index);
-    return centre({ ...cell, width: cell.height });
+  /** Returns the centre of a task's mark on its card. */
+  markOf(task: number | null): Point | undefined {
+    const place = this.placeOf(task);
+    return place && markAt(place.seat, place.index);
   }
 
   /** Returns the centre of the slot that a task fills. */

@@ -16,6 +16,7 @@ const NAME_WIDTH_MAX = 190;
 const TITLE_WIDTH_MAX = 130;
 /** The icon of a client, and the paddings around its words. */
 const CLIENT_PADDING = 68;
+const REGISTRY_WIDTH = 112;
 
 export const nodeNameWidth = (name: string) => Math.min(NAME_WIDTH_MAX, textWidth(name, 15, "bold") + 3);
 
@@ -76,7 +77,8 @@ export function outlineOf(players: Player[]): Outline | null {
     .filter(({ slotCount }) => slotCount > 0)
     .map(({ key, slotCount, startsFirst }) => {
       const width = largest([texts.wants(slotCount, key), texts.lastHeard], (line) => textWidth(line, LETTER_SIZE));
-      return { service: key, captionWidth: Math.min(NAME_WIDTH_MAX, width + 2), slotCount, startsFirst };
+      const widest = Math.max(width, textWidth(texts.paused, LETTER_SIZE, "bold"));
+      return { service: key, captionWidth: Math.min(NAME_WIDTH_MAX, widest + 2), slotCount, startsFirst };
     });
 
   const taskNameWidth = largest(census.services, ({ key, slotCount }) => textWidth(`${key}.${slotCount}`, 14, "mono"));
@@ -87,6 +89,7 @@ export function outlineOf(players: Player[]): Outline | null {
     groups: groupsOf(workers, first.overview.zoneLabel, outline),
     racks,
     clientCount,
+    registryWidth: census.hasRegistry ? REGISTRY_WIDTH : 0,
     stuckCount: census.stuckCount,
     taskNameWidth: Math.min(NAME_WIDTH_MAX, taskNameWidth + 2),
     wordWidth: largest([t.readyTask, "preparing", "10.0.10.10"], (word) => textWidth(word, LETTER_SIZE, "bold")),

@@ -1,5 +1,5 @@
 /** What is shown of the mechanism of one swarm: the core's facts, and what the user has asked to see. */
-import type { Mechanism, NodeView, RequestSight } from "../core";
+import type { Mechanism, NodeView, RequestSight, TaskCondition } from "../core";
 import type { Player } from "../simulation/player.svelte";
 import type { Task } from "../simulation/tasks";
 import { marks, type Mark } from "./nodes/marks";
@@ -16,10 +16,13 @@ const NOTHING: Mechanism = {
   request: null,
   refusing: [],
   overloaded: [],
+  dead_ends: [],
+  conditions: [],
   networks: [],
   volumes: [],
   standalones: [],
   memory: [],
+  reservations: [],
   registries: null,
   lacks_details: false,
   lacks_updates: false,
@@ -39,6 +42,8 @@ export class Sight {
   readonly facts: Mechanism;
   readonly request: RequestSight | null;
   readonly marks: Map<number, Mark>;
+  /** What the states of tasks hide, by their numbers. */
+  readonly conditions: Map<number, TaskCondition>;
   readonly hasReservations: boolean;
   readonly #loops: Map<number, RestartLoop>;
   readonly #overloaded: Set<number>;
@@ -57,6 +62,7 @@ export class Sight {
     this.marks = $derived(marks(this.facts, this.request, network));
 
     this.#loops = $derived(restartLoops(player.tasks, player.view?.services ?? [], (task) => player.imageOf(task)));
+    this.conditions = $derived(new Map(this.facts.conditions.map(({ task, condition }) => [task, condition])));
     this.#overloaded = $derived(new Set(this.facts.overloaded));
 
     const reserves = (node: NodeView) =>

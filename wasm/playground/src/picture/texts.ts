@@ -1,5 +1,5 @@
 /** The texts of the picture. */
-import type { ReplicaSlotState } from "../core";
+import type { ReplicaSlotState, TaskCondition } from "../core";
 import { language } from "../messages";
 
 const en = {
@@ -44,8 +44,30 @@ const en = {
     overloaded: "overloaded",
     refusing: "refuses requests",
   },
+  conditions: {
+    awaits_health: "checking",
+    unhealthy: "unhealthy",
+    out_of_memory: "killed",
+    lacks_image: "no image",
+  } satisfies Record<TaskCondition, string>,
+  conditionsInFull: {
+    awaits_health: "awaits health check",
+    unhealthy: "health check failed",
+    out_of_memory: "killed: out of memory",
+    lacks_image: "image is missing",
+  } satisfies Record<TaskCondition, string>,
+  about: {
+    heart: "The node's heartbeats reach the leader.",
+    brokenHeart: "The node's heartbeats have stopped.",
+    slot: "Each slot is a replica that the leader wants",
+    band: "Requests enter the swarm at this node.",
+    hop: "The routing mesh passes requests on to a task on another node.",
+    deadEnd: "The routing mesh sends requests to a task that does not answer.",
+  },
   takesNoTasks: ["drain: takes no tasks", "takes no tasks", "no tasks"],
   updated: (count: number) => `${count} updated`,
+  paused: "update paused",
+  isRolledBack: "rolled back",
   rolledBack: (count: number) => `${count} as before`,
   quorum: { held: "✓ quorum", electing: "no leader", lost: "✗ no quorum" },
   majorityOf: (present: number, all: number, needed: number) => `${present} of ${all}, needs ${needed}`,
@@ -98,8 +120,25 @@ export const ko: typeof en = {
     overloaded: "과부하",
     refusing: "요청 거부",
   },
+  conditions: { awaits_health: "체크 중", unhealthy: "비정상", out_of_memory: "강제 종료", lacks_image: "이미지 없음" },
+  conditionsInFull: {
+    awaits_health: "헬스 체크 대기 중",
+    unhealthy: "헬스 체크 실패",
+    out_of_memory: "메모리 부족으로 강제 종료",
+    lacks_image: "이미지를 받을 수 없음",
+  },
+  about: {
+    heart: "노드의 하트비트가 리더에 도착합니다.",
+    brokenHeart: "노드의 하트비트가 끊겼습니다.",
+    slot: "슬롯 하나가 리더가 원하는 레플리카 하나입니다",
+    band: "요청이 이 노드로 스웜에 들어옵니다.",
+    hop: "라우팅 메시가 요청을 다른 노드의 태스크로 넘깁니다.",
+    deadEnd: "라우팅 메시가 응답하지 않는 태스크로 요청을 보냅니다.",
+  },
   takesNoTasks: ["drain: 태스크 안 받음", "태스크 안 받음", "배정 없음"],
   updated: (count) => `${count}개 교체됨`,
+  paused: "업데이트 멈춤",
+  isRolledBack: "롤백됨",
   rolledBack: (count) => `${count}개 이전 버전`,
   quorum: { held: "✓ 쿼럼 유지", electing: "리더 없음", lost: "✗ 쿼럼 상실" },
   majorityOf: (present, all, needed) => `${all}대 중 ${present}대, ${needed}대 필요`,

@@ -3,13 +3,15 @@
   import NodeMenuButton from "../build/NodeMenuButton.svelte";
   import type { NodeView } from "../core";
   import { t } from "../messages";
-  import { notesOf } from "../picture/nodes/notes";
   import Notes from "../picture/nodes/Notes.svelte";
   import { describe } from "../picture/nodes/status";
   import { freeOn } from "../picture/overview/words";
   import type { Player } from "../simulation/player.svelte";
 
   let { player, node }: { player: Player; node: NodeView } = $props();
+
+  /** No sheet is narrower. */
+  const NOTES_WIDTH = 260;
 </script>
 
 <button class="link" onclick={() => player.deselect()}>← {t.frame.closeNode}</button>
@@ -21,7 +23,7 @@
 {#if node.has_left}<p>{t.leftAbout}</p>{/if}
 {#if node.raft}<p class="muted">{t.raft(node.raft.role, node.raft.term, node.raft.last_index)}</p>{/if}
 {#if player.sight.knowsFree}<p>{freeOn(node)}</p>{/if}
-<Notes notes={notesOf(player, node, "sheet")} />
+<Notes {player} {node} place="sheet" width={NOTES_WIDTH} />
 
 {#await import("./Explanation.svelte") then { default: Explanation }}
   <Explanation {player} kind="node" name={node.name} />

@@ -113,3 +113,15 @@ export const AFTERGLOW_MS = 4_000;
 /** Whether it is drawn at this moment. */
 export const isShown = (task: Task, nowMs: number) =>
   !isOver(task) || (nowMs >= task.sinceMs && nowMs - task.sinceMs < AFTERGLOW_MS);
+
+/** Returns the tasks on the cards. Of those that have ended in one slot and on one node, only the last is drawn. */
+export function shownTasks(tasks: Task[], nowMs: number): Task[] {
+  const shown = tasks.filter((task) => isShown(task, nowMs));
+  const placeOf = ({ service, slot, node }: Task) => `${service} ${slot} ${node}`;
+
+  const lastEnded = new Map<string, number>();
+  for (const task of shown.filter(isOver)) {
+    lastEnded.set(placeOf(task), Math.max(task.id, lastEnded.get(placeOf(task)) ?? 0));
+  }
+  return shown.filter((task) => !isOver(task) || lastEnded.get(placeOf(task)) === task.id);
+}

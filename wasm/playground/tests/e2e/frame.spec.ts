@@ -192,7 +192,7 @@ test("a click on a service or a node explains it, and a node's menu is short and
 
 test("requests hop through the mesh, and an outage turns the people red", async ({ page }) => {
   await open(page, "#playground@10");
-  await expect(page.locator(".band.mesh")).toHaveAttribute("d", /^M/);
+  await expect(page.locator(".hop:not(.fails)")).toHaveAttribute("d", /^M/);
   await expect(page.locator(".cross")).toHaveCount(0);
 
   await type(page, "docker service scale -d web-alb=0");

@@ -121,6 +121,9 @@ test("a request is drawn hop by hop", async ({ page }) => {
   await expect(way(page)).toContainText(new RegExp(`${name} on swarm-worker\\d\\s+answers 200`));
   await expect(page.locator(".has-answered")).toContainText(name);
   await expect(page.locator(".hops text")).toHaveText(["1", "3"]);
+  const dot = await page.locator(".traveller").boundingBox();
+  const mark = await page.locator(".has-answered .glyph").boundingBox();
+  expect(dot && mark && Math.hypot(dot.x - mark.x, dot.y - mark.y)).toBeLessThan(mark?.width ?? 0);
   await expect(way(page)).toContainText("192.168.56.10");
   await seek(page, 25);
   await expect(way(page)).toHaveCount(0);
@@ -161,7 +164,7 @@ test("each card says what the scheduler made of it for the selected task", async
 test("volumes, networks and standalone containers are seen", async ({ page }) => {
   await stand(page, "database-moves", 55);
   await expect(card(page, "worker1")).toContainText(/volume\s+shop_data\s+left behind/);
-  await expect(card(page, "worker2")).toContainText(/volume\s+shop_data\s*$/);
+  await expect(card(page, "worker2")).toContainText(/volume\s+shop_data\s+started empty/);
   await page.getByRole("button", { name: "shop_default 10.0.1.0/24" }).click();
   await expect(task(card(page, "worker2"), /shop_db\.1 running 10\.0\.1\.\d+/)).toBeVisible();
   await act(page, 55, "@manager1 docker run -d --name solo nginx", 59);

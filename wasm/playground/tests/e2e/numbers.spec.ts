@@ -1,7 +1,7 @@
 /** After any input the page shows the numbers of the core. */
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
-import { all, isShown, isWanted } from "../../src/simulation/tasks";
+import { all, isWanted, shownTasks } from "../../src/simulation/tasks";
 import { dice } from "../dice";
 import { viewAt } from "./core";
 import { finish } from "./bring";
@@ -36,7 +36,7 @@ async function compare(page: Page) {
   const at = Number(await state(page).getAttribute("data-at"));
   const core = viewAt(yaml, at);
   expect(await state(page).getAttribute("data-fingerprint"), yaml).toBe(core.fingerprint);
-  const tasks = all(core.tasks).filter((task) => isShown(task, at / 1e6) && (task.node !== null || isWanted(task)));
+  const tasks = shownTasks(all(core.tasks), at / 1e6).filter((task) => task.node !== null || isWanted(task));
   const count = (node: number) => tasks.filter((task) => task.node === node).length;
   const expected = {
     services: core.view.services.map((one) => `${one.name} ${one.alive}/${one.replicas ?? one.wanted}`),

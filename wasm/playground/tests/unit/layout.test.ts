@@ -1,10 +1,10 @@
 /** The law of the picture: up to 30 nodes and 200 tasks, nothing overlaps or is cut off, and no letter is below 12 px. */
 import { describe, expect, test } from "vitest";
 import { layOut } from "../../src/picture/layout";
-import { bottom, right, type Rect, type Size } from "../../src/picture/layout/geometry";
+import { bottom, footOf, right, type Rect, type Size } from "../../src/picture/layout/geometry";
 import { cellAt, LETTER_SIZE, NOTE_HEIGHT, ZONE_HEADING_HEIGHT } from "../../src/picture/layout/plan";
 import type { NodeOutline, Outline, Plan } from "../../src/picture/layout/plan";
-import { entryPath, hopPath, wire } from "../../src/picture/layout/routes";
+import { entryPath, feedPath, hopPath, wire } from "../../src/picture/layout/routes";
 import { dice } from "../dice";
 
 /** The boxes that the frame gives a picture. */
@@ -75,6 +75,7 @@ function generate(seed: number): Outline {
     taskNameWidth: 40 + roll(150),
     wordWidth: 80,
     clientWidth: 220,
+    registryWidth: roll(4) === 0 ? 112 : 0,
   };
 }
 
@@ -148,13 +149,13 @@ function* breaches(outline: Outline, box: Size, plan: Plan): Generator<string, v
   const seats = [...plan.seats.values()];
   const cards = seats.map((seat) => seat.card);
   const zones = plan.zones.filter(({ name }) => name !== null).map((zone) => zone.box);
-  const bands = [plan.managers, plan.workers, plan.clients[0]].filter((band) => !!band);
+  const bands = [plan.managers, plan.workers, plan.clients[0] ?? plan.registry].filter((band) => !!band);
   const contents = [
     ...seats.flatMap(({ header, status, tasks, notes }) => [header, status, tasks, notes]),
     ...plan.racks.flatMap(({ caption, slots }) => [caption, slots]),
     ...zones.map((zone) => ({ ...zone, height: ZONE_HEADING_HEIGHT })),
     ...plan.clients,
-    ...(plan.tray ? [plan.tray] : []),
+    ...[plan.tray, plan.registry].filter((rect) => !!rect),
   ];
 
   if (LETTER_SIZE * plan.scale < 12 - TOLERANCE) yield "letters are below 12 px";
@@ -162,6 +163,7 @@ function* breaches(outline: Outline, box: Size, plan: Plan): Generator<string, v
     yield "something leaves the box";
   if ([cards, zones, contents].some(anyOverlap)) yield "two things overlap";
   if (outline.clientCount > 0 && plan.clients.length === 0) yield "the people are missing";
+  if (outline.registryWidth > 0 && !plan.registry) yield "the registry is missing";
 
   const gaps = bands.slice(1).map((band, index) => band.y - bottom(bands[index] ?? band));
   if (gaps.some((gap) => gap * plan.scale < 36 - TOLERANCE)) yield "a gap is below 36 px";
@@ -200,6 +202,7 @@ function evenCluster(workerCount: number, taskCount: number): Outline {
     taskNameWidth: 60,
     wordWidth: 80,
     clientWidth: 220,
+    registryWidth: 0,
   };
 }
 
@@ -209,6 +212,35 @@ test("tasks lose their names before nodes do", () => {
   expect(detail(evenCluster(4, 2), BOXES["a laptop with the console"])).toMatchObject({ tasks: "worded" });
   expect(detail(evenCluster(29, 7), BOXES["a laptop"])).toMatchObject({ tasks: "marked", hasNodeNames: true });
   expect(detail(evenCluster(29, 7), TIGHT_BOXES["one of three variants"])).toMatchObject({ hasNodeNames: false });
+});
+
+test("a few workers stay in one row, even with notes and beside other variants", () => {
+  for (const [workerCount, box] of [
+    [3, TIGHT_BOXES["one of three variants"]],
+    [4, BOXES["one of two variants"]],
+  ] as const) {
+    const outline = evenCluster(workerCount, 2);
+    for (const node of outline.groups.flatMap((group) => group.nodes))
+      Object.assign(node, { noteCount: 2, noteWidth: 90 });
+
+    const workers = [...(layOut(outline, box)?.seats.values() ?? [])].filter((seat) => !seat.isManager);
+    expect(workers.map(({ card }) => card.y)).toEqual(Array(workerCount).fill(workers[0]?.card.y));
+  }
+});
+
+test("among workers in several rows, a request still goes to its card and ends at its task", () => {
+  const plan = layOut(evenCluster(20, 3), BOXES["a laptop"]) ?? expect.unreachable();
+  const client = plan.clients[0] ?? expect.unreachable();
+  const workers = [...plan.seats.values()].filter((seat) => !seat.isManager);
+  expect(new Set(workers.map(({ card }) => card.y)).size).toBeGreaterThan(1);
+
+  for (const seat of workers) {
+    const door = entryPath(plan, client, seat).at(-1) ?? expect.unreachable();
+    expect(door).toEqual(footOf(seat.card));
+
+    const end = feedPath(seat, 2, door).at(-1) ?? expect.unreachable();
+    expect(contains(cellAt(seat.tasks, 2), { ...end, width: 0, height: 0 })).toBe(true);
+  }
 });
 
 describe("the law notices a broken plan", () => {

@@ -26,7 +26,7 @@ import { pack, unpack } from "../../src/works/share";
 import { menu } from "../../src/examples/topics";
 import { Dots, way, type Stream } from "../../src/picture/requests/stream";
 import { renew } from "../../src/simulation/news";
-import { isShown, look, read, type Task } from "../../src/simulation/tasks";
+import { isShown, shownTasks, look, read, type Task } from "../../src/simulation/tasks";
 import { cleared, entries } from "../../src/console/transcript";
 import { ko as texts } from "../../src/works/texts";
 
@@ -81,6 +81,11 @@ describe("tasks", () => {
     expect(isShown(task("failed"), 2000)).toBe(true);
     expect(isShown(task("failed"), 9000)).toBe(false);
     expect(isShown(task("running"), 9000)).toBe(true);
+  });
+
+  test("that have ended in one slot are drawn once on a card", () => {
+    const tasks = [task("shutdown"), task("failed"), task("ready")].map((it, id) => ({ ...it, id }));
+    expect(shownTasks(tasks, 2000).map(({ id }) => id)).toEqual([1, 2]);
   });
 });
 

@@ -18,6 +18,9 @@ const MARK_WIDTH = 32;
 /** Small cards write their names at 13 px, and the outline has measured them at 15 px. */
 const SMALL_NAME_SHARE = 13 / 15;
 
+/** The button of the menu has a padding of its own, and so reaches into that of the card. */
+const MENU_OVERHANG = 6;
+
 const STATUS_HEIGHT = 15;
 /** This is enough for a short name with a badge beside it. */
 const WORDED_WIDTH_MIN = 172;
@@ -27,7 +30,8 @@ const MARKED_COLUMNS = [2, 3, 4, 6, 8, 12, 16, 24, 40];
 
 /** Returns the paddings of a card, and the gaps around it. `foot` and `below` keep the room for a verdict. */
 export function spacing({ tasks, hasNodeNames, pitch }: Detail) {
-  if (tasks !== "marked") return { top: 8, header: 24, sides: 10, foot: 12, beside: 10, below: 30, least: 104 };
+  if (tasks === "worded") return { top: 8, header: 24, sides: 10, foot: 12, beside: 10, below: 30, least: 104 };
+  if (tasks === "named") return { top: 8, header: 24, sides: 8, foot: 12, beside: 6, below: 30, least: 84 };
   if (hasNodeNames) return { top: 5, header: 19, sides: 8, foot: 6, beside: 8, below: 12, least: 60 };
 
   const padding = pitch >= 10 ? 4 : 2;
@@ -41,7 +45,10 @@ function taskWidth({ taskNameWidth, wordWidth }: Outline, detail: Detail): numbe
 
 function textWidth(node: NodeOutline, detail: Detail): number {
   if (!detail.hasNodeNames) return 0;
-  const header = detail.tasks === "marked" ? Math.ceil(node.nameWidth * SMALL_NAME_SHARE) : node.nameWidth + MENU_WIDTH;
+  const header =
+    detail.tasks === "marked"
+      ? Math.ceil(node.nameWidth * SMALL_NAME_SHARE)
+      : node.nameWidth + MENU_WIDTH - MENU_OVERHANG;
   return Math.max(header, detail.hasNotes ? node.noteWidth : 0);
 }
 
@@ -79,6 +86,8 @@ export function cardRow(nodes: NodeOutline[], style: CardStyle, facing: Facing |
   const notesHeight = detail.hasNotes ? NOTE_HEIGHT * largest(nodes, (node) => node.noteCount) : 0;
   const size = { width: style.width, height: top + header + statusHeight + tasksHeight + notesHeight + foot };
 
+  const overhang = detail.tasks === "marked" ? 0 : MENU_OVERHANG;
+
   const cards = nodes.map(({ key }) =>
     recorded(space(size), (card, plan) => {
       const inner = { x: card.x + sides, width: card.width - 2 * sides };
@@ -86,7 +95,7 @@ export function cardRow(nodes: NodeOutline[], style: CardStyle, facing: Facing |
       plan.seats.set(key, {
         card,
         detail,
-        header: { ...inner, y: card.y + top, height: header },
+        header: { x: inner.x, y: card.y + top, width: inner.width + overhang, height: header },
         status: { ...inner, y: tasksY - statusHeight, height: statusHeight },
         tasks: { ...inner, y: tasksY, height: tasksHeight, columns, cell },
         notes: { ...inner, y: tasksY + tasksHeight, height: notesHeight },

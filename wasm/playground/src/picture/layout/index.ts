@@ -20,6 +20,9 @@ const TIERS: Detail[][] = [
   ...[14, 10, 7, 5, 4].map((pitch): Detail[] => [{ tasks: "marked", hasNodeNames: false, hasNotes: false, pitch }]),
 ];
 
+/** So few workers stay in one row, each with its own heart and band, even if their tasks lose their names for that. */
+const ROW_WORKERS_MAX = 4;
+
 const UNWORDED_MERIT = 0.75;
 const SHARED_RACK_MERIT = 0.8;
 /** More services always share one rack. */
@@ -55,25 +58,35 @@ function scalesFor(box: Size): number[] {
   return Array.from({ length: count }, (_, step) => SCALE_MIN * SCALE_STEP ** step);
 }
 
-/** Returns one row with as many clients as fit. */
-function people({ clientCount, clientWidth }: Outline, width: number): Block {
-  const size = { width: Math.min(clientWidth, width), height: CLIENT_HEIGHT };
-  const length = Math.min(clientCount, Math.floor((width + CLIENT_GAP) / (size.width + CLIENT_GAP)));
+/** Returns one row with what is outside of the swarm: as many clients as fit, and the registry. */
+function outsiders({ clientCount, clientWidth, registryWidth }: Outline, width: number): Block {
+  const registryRoom = space({ width: registryWidth, height: CLIENT_HEIGHT });
+  const registry = registryWidth > 0 ? recorded(registryRoom, (rect, plan) => (plan.registry = rect)) : NOTHING;
+  const room = registryWidth > 0 ? width - registryWidth - CLIENT_GAP : width;
+
+  const size = { width: Math.min(clientWidth, room), height: CLIENT_HEIGHT };
+  const length = Math.min(clientCount, Math.floor((room + CLIENT_GAP) / (size.width + CLIENT_GAP)));
   const clients = Array.from({ length }, () => recorded(space(size), (rect, plan) => plan.clients.push(rect)));
-  return row(clients, CLIENT_GAP);
+
+  // Where there is room, the people stay in the middle.
+  const balanced = row([registryRoom, ...clients, registry], CLIENT_GAP);
+  return registryWidth > 0 && length > 0 && balanced.width <= width
+    ? balanced
+    : row([...clients, registry], CLIENT_GAP);
 }
 
-const footOf = (outline: Outline) => MARGIN.foot + (outline.clientCount === 0 ? VERDICT_ROOM : 0);
+const footOf = ({ clientCount, registryWidth }: Outline) =>
+  MARGIN.foot + (clientCount === 0 && registryWidth === 0 ? VERDICT_ROOM : 0);
 
 /** Returns the arrangements that fit the box in some detail. */
-function candidates(outline: Outline, detail: Detail, box: Size, merit: number): Candidate[] {
-  const allWorkers = workerArrangements(outline, detail);
+function candidates(outline: Outline, detail: Detail, box: Size, merit: number, mayFold: boolean): Candidate[] {
+  const allWorkers = workerArrangements(outline, detail).filter(({ isFolded }) => mayFold || !isFolded);
   const fitting: Candidate[] = [];
 
   for (const scale of scalesFor(box)) {
     const width = box.width / scale - 2 * MARGIN.sides;
     const height = box.height / scale - MARGIN.top - footOf(outline);
-    const clients = people(outline, width);
+    const clients = outsiders(outline, width);
     const clientsMerit = clients.width < outline.clientCount * outline.clientWidth ? 0.7 : 1;
     const possibleWorkers = allWorkers.filter(({ block }) => block.width <= width && block.height <= height);
     if (possibleWorkers.length === 0) break;
@@ -95,14 +108,14 @@ function candidates(outline: Outline, detail: Detail, box: Size, merit: number):
 }
 
 /** Returns the candidates with a rack for each service, and those with one rack for all. */
-function candidatesWithRacks(outline: Outline, detail: Detail, box: Size): Candidate[] {
+function candidatesWithRacks(outline: Outline, detail: Detail, box: Size, mayFold: boolean): Candidate[] {
   const { racks } = outline;
   const merit = detail.tasks === "worded" ? 1 : UNWORDED_MERIT;
-  const separate = racks.length <= RACK_COUNT_MAX ? candidates(outline, detail, box, merit) : [];
+  const separate = racks.length <= RACK_COUNT_MAX ? candidates(outline, detail, box, merit, mayFold) : [];
   if (racks.length <= 1) return separate;
 
   const sharing = { ...outline, racks: [sharedRack(racks)] };
-  return [...separate, ...candidates(sharing, detail, box, merit * SHARED_RACK_MERIT)];
+  return [...separate, ...candidates(sharing, detail, box, merit * SHARED_RACK_MERIT, mayFold)];
 }
 
 function draw({ scale, bands, gap }: Candidate, outline: Outline, box: Size): Plan {
@@ -117,6 +130,7 @@ function draw({ scale, bands, gap }: Candidate, outline: Outline, box: Size): Pl
     racks: [],
     tray: null,
     clients: [],
+    registry: null,
   };
 
   const whole = column(bands, gap);
@@ -127,8 +141,15 @@ function draw({ scale, bands, gap }: Candidate, outline: Outline, box: Size): Pl
 
 /** Returns the plan of the most detailed picture that fits, or null if the box is too small for any. */
 export function layOut(outline: Outline, box: Size): Plan | null {
-  for (const tier of TIERS) {
-    const fitting = tier.flatMap((detail) => candidatesWithRacks(outline, detail, box));
+  const workerCount = outline.groups.reduce((sum, group) => sum + group.nodes.length, 0);
+  const unfolded = workerCount <= ROW_WORKERS_MAX ? TIERS.filter((tier) => tier.every((it) => it.hasNotes)) : [];
+  const attempts = [
+    ...unfolded.map((tier) => ({ tier, mayFold: false })),
+    ...TIERS.map((tier) => ({ tier, mayFold: true })),
+  ];
+
+  for (const { tier, mayFold } of attempts) {
+    const fitting = tier.flatMap((detail) => candidatesWithRacks(outline, detail, box, mayFold));
     const best = cheapest(fitting, ({ score }) => -score);
     if (best) return draw(best, outline, box);
   }

@@ -1,5 +1,5 @@
 /** What the layout is given, what it returns, and the measures that it shares with the components. */
-import type { Rect, Size } from "./geometry";
+import { centre, type Point, type Rect, type Size } from "./geometry";
 
 /** The smallest letters of the picture before it is scaled, and on the screen. */
 export const LETTER_SIZE = 13;
@@ -17,6 +17,8 @@ export interface Outline {
   groups: GroupOutline[];
   racks: RackOutline[];
   clientCount: number;
+  /** 0 if no registry is drawn. */
+  registryWidth: number;
   stuckCount: number;
   taskNameWidth: number;
   /** The room for the state beside the name of a task. */
@@ -75,7 +77,7 @@ export interface Seat {
   tasks: Grid;
   notes: Rect;
   isManager: boolean;
-  /** Where wires and requests end: at the card, or at the box of nodes that share one wire. */
+  /** Where wires end: at the card, or at the box of nodes that share one wire. */
   dock: Rect;
   /** The side of a manager that is turned to the others; null if there is no room for wires between them. */
   facing: Facing | null;
@@ -107,6 +109,7 @@ export interface Plan extends Size {
   /** The tasks that wait, under their caption. */
   tray: Rect | null;
   clients: Rect[];
+  registry: Rect | null;
 }
 
 /** Whether a card has marks of full size. With smaller ones, slots lose their frames and managers their wires. */
@@ -117,3 +120,9 @@ export const cellAt = ({ x, y, columns, cell }: Grid, index: number): Rect => ({
   y: y + Math.floor(index / columns) * cell.height,
   ...cell,
 });
+
+/** Returns the centre of the mark of a card's task. */
+export function markAt({ tasks }: Seat, index: number): Point {
+  const cell = cellAt(tasks, index);
+  return centre({ ...cell, width: cell.height });
+}

@@ -1,7 +1,7 @@
 /** The paths through the gaps of a plan. Hearts and orders use the upper gap, and requests the lower one. */
 import { bottom, centre, clamp, footOf, right, rounded, swing, topOf, type Point, type Rect } from "./geometry";
 import { voteRoom } from "./managers";
-import type { Plan, Seat } from "./plan";
+import { markAt, type Plan, type Seat } from "./plan";
 
 /** Wires keep this distance from the corners of the managers' box. */
 const CORNER = 24;
@@ -11,7 +11,11 @@ const LANE = 7;
 const AISLE_ROOM = 4;
 /** A request that hops between a manager and a worker travels this far beside their wire. */
 const BESIDE_WIRE = 26;
-const HOP_DEPTH = 22;
+const HOP_DEPTH = 24;
+/** A hop leaves and arrives this far beside the band of a card, if the card is wide enough. */
+const BESIDE_BAND = 14;
+/** On a card, a request keeps this distance from the edge and from the marks. */
+const GUTTER = 4;
 
 /** Returns the wire from the managers down to a worker, or to a box of workers. */
 export function wireDown({ managers, workers }: Plan, dock: Rect, shift = 0): Point[] {
@@ -76,7 +80,7 @@ function aisleTo({ seats, racks, tray }: Plan, door: Seat, from: number): number
 function riseTo({ seats }: Plan, { card, dock }: Seat, from: Point): Point[] {
   if (card !== dock) {
     const level = bottom(card) + LANE;
-    return rounded([from, { x: from.x, y: level }, { x: centre(card).x, y: level }, centre(card)], 28);
+    return rounded([from, { x: from.x, y: level }, { x: centre(card).x, y: level }, footOf(card)], 28);
   }
 
   // The wire of a box ends in its middle, where an aisle may be, too. The request then keeps clear of the heart.
@@ -84,7 +88,19 @@ function riseTo({ seats }: Plan, { card, dock }: Seat, from: Point): Point[] {
     (seat) => !seat.isManager && Math.abs(centre(seat.dock).x - from.x) < CORNER,
   );
   const x = clamp(from.x + (meetsWire ? BESIDE_WIRE : 0), card.x + CORNER, right(card) - CORNER);
-  return [...swing(from, { x, y: bottom(card) }, from.y - LANE), { x, y: centre(card).y }];
+  return swing(from, { x, y: bottom(card) }, from.y - LANE);
+}
+
+/** Returns the way from the lower edge of the nodes up to a card. It passes at the left of the cards below that one. */
+function ascentTo(plan: Plan, { card }: Seat, shift = 0): [Point, ...Point[]] {
+  const floor = floorOf(plan);
+  const end = { x: footOf(card).x + clamp(shift, -card.width / 4, card.width / 4), y: bottom(card) };
+  const isBelow = ({ card: other }: Seat) => other.y > card.y && other.x < end.x && end.x < right(other);
+  if (![...plan.seats.values()].some(isBelow)) return [{ x: end.x, y: floor }, end];
+
+  const start = { x: card.x - GUTTER, y: floor };
+  const level = end.y + GUTTER;
+  return [start, { x: start.x, y: level }, { x: end.x, y: level }, end];
 }
 
 /** Returns the path of a request from a client to the node at which it enters. */
@@ -93,9 +109,9 @@ export function entryPath(plan: Plan, client: Rect, door: Seat): Point[] {
   const source = centre(client);
 
   if (!door.isManager || !plan.workers) {
-    const end = footOf(door.isManager ? door.card : door.dock);
-    const start = { x: source.x + clamp((end.x - source.x) / 6, -30, 30), y: client.y };
-    return [...swing(start, { x: end.x, y: floor }), end];
+    const ascent = ascentTo(plan, door);
+    const start = { x: source.x + clamp((ascent[0].x - source.x) / 6, -30, 30), y: client.y };
+    return [...swing(start, ascent[0]), ...ascent];
   }
 
   // The managers stand behind the workers, so a request goes between two of those, or else around them.
@@ -122,10 +138,41 @@ export function hopPath(plan: Plan, door: Seat, host: Seat): Point[] {
   if (door.isManager && host.isManager) return wireAcross(door, host);
   if (door.isManager) return wireDown(plan, host.dock, -BESIDE_WIRE);
   if (host.isManager) return wireDown(plan, door.dock, -BESIDE_WIRE).reverse();
-  if (door.dock === host.dock) return [];
 
-  const floor = floorOf(plan);
-  const start = footOf(door.dock);
-  const end = footOf(host.dock);
-  return [start, ...swing({ x: start.x, y: floor }, { x: end.x, y: floor }, floor + HOP_DEPTH), end];
+  const shift = host.card.x < door.card.x ? -BESIDE_BAND : BESIDE_BAND;
+  const descent = ascentTo(plan, door, shift);
+  const ascent = ascentTo(plan, host, -shift);
+  const arch = swing(descent[0], ascent[0], floorOf(plan) + HOP_DEPTH);
+  return [...descent.toReversed(), ...arch, ...ascent];
+}
+
+/** Returns the last part of a request's way: from where it reaches a card, along its edge, to the mark of a task. */
+export function feedPath(host: Seat, index: number, from: Point): Point[] {
+  const mark = markAt(host, index);
+  const { cell } = host.tasks;
+  const radius = 0.4 * cell.height;
+  const isFromBelow = from.y > mark.y;
+  const level = isFromBelow ? Math.min(from.y, bottom(host.card)) - GUTTER : from.y + GUTTER;
+  const start = [from, { x: from.x, y: level }];
+
+  // Marks without names stand side by side, so those of the last row are reached from below.
+  const isInLastRow = level - mark.y < cell.height;
+  if (host.detail.tasks === "marked" && isFromBelow && isInLastRow) {
+    return [...start, { x: mark.x, y: level }, { x: mark.x, y: mark.y + radius }];
+  }
+
+  const x = mark.x - cell.height / 2 - GUTTER;
+  return [...start, { x, y: level }, { x, y: mark.y }, { x: mark.x - radius, y: mark.y }];
+}
+
+/** Returns the line from the registry up to the nodes, and the bracket under those. */
+export function registryPaths(plan: Plan, registry: Rect): { line: Point[]; bracket: Point[] } {
+  const nodes = plan.workers ?? plan.managers ?? registry;
+  const level = floorOf(plan) + LANE;
+  const end = { x: clamp(centre(registry).x, right(nodes) - 2 * CORNER, right(nodes) - CORNER), y: level };
+
+  const left = { x: nodes.x + GUTTER, y: level };
+  const farRight = { x: right(nodes) - GUTTER, y: level };
+  const bracket = [{ ...left, y: bottom(nodes) }, left, farRight, { ...farRight, y: bottom(nodes) }];
+  return { line: swing(topOf(registry), end), bracket };
 }

@@ -16,6 +16,11 @@ export interface Arrangement {
   merit: number;
 }
 
+interface WorkerArrangement extends Arrangement {
+  /** Whether the workers stand in several rows. */
+  isFolded: boolean;
+}
+
 /** Nodes in several rows lose their own hearts and arrows, which is worth much smaller letters. */
 const SHARED_WIRE_MERIT = 0.65;
 /** Names read best in one column. */
@@ -56,14 +61,14 @@ function levelled(groups: GroupOutline[]): GroupOutline[] {
   return groups.map((group) => ({ ...group, nodes: group.nodes.map((node) => ({ ...node, taskCount, noteCount })) }));
 }
 
-export function workerArrangements(outline: Outline, detail: Detail): Arrangement[] {
+export function workerArrangements(outline: Outline, detail: Detail): WorkerArrangement[] {
   const { groups } = outline;
   const nodes = groups.flatMap((group) => group.nodes);
-  if (nodes.length === 0) return [{ block: NOTHING, merit: 1 }];
+  if (nodes.length === 0) return [{ block: NOTHING, merit: 1, isFolded: false }];
 
   const { beside } = spacing(detail);
   const largestGroup = largest(groups, (group) => group.nodes.length);
-  const arrangements: Arrangement[] = [];
+  const arrangements: WorkerArrangement[] = [];
 
   for (const style of cardStyles(outline, nodes, detail, false)) {
     const styleMerit = detail.tasks === "marked" ? 1 : FURTHER_COLUMN_MERIT ** (style.columns - 1);
@@ -83,7 +88,8 @@ export function workerArrangements(outline: Outline, detail: Detail): Arrangemen
           block = boxed(padded(block, { top: beside, sides: beside, foot: beside }), null, nodes);
           merit = styleMerit * SHARED_WIRE_MERIT ** 2;
         }
-        arrangements.push({ block: recorded(block, (rect, plan) => (plan.workers = rect)), merit });
+        const isFolded = cardsInRow < largestGroup || rows.length > 1;
+        arrangements.push({ block: recorded(block, (rect, plan) => (plan.workers = rect)), merit, isFolded });
       }
     }
   }

@@ -10,10 +10,9 @@
   import { placed } from "../place";
   import { texts } from "../texts";
   import Name from "./Name.svelte";
-  import { notesOf } from "./notes";
   import Notes from "./Notes.svelte";
   import Stamp from "./Stamp.svelte";
-  import { badgeOf, describe, hasSeveralManagers, troubleStamp, waitStamp } from "./status";
+  import { badgeOf, conditionStamp, describe, hasSeveralManagers, troubleStamp, waitStamp } from "./status";
   import TaskMark from "./TaskMark.svelte";
 
   interface Props {
@@ -55,7 +54,15 @@
   let verdict = $derived(scene.stamp(node));
   let wait = $derived(isSmall && hasStatusLine ? undefined : waitStamp(player, node));
   let trouble = $derived(detail.tasks === "worded" ? undefined : troubleStamp(player, node, drawing.tasksOn(node.id)));
-  let stamp = $derived(verdict ?? wait ?? trouble);
+  let condition = $derived(conditionStamp(player, node, drawing.tasksOn(node.id)));
+  /** Rows of small cards have room for one label between them, so a badge that does not fit inside takes that place. */
+  let isCrowded = $derived(isSmall && !seat.isManager && card !== seat.dock);
+  let isBadgeBelow = $derived(isCrowded && Boolean(badge) && !isBadgeInside);
+  let stamp = $derived.by(() => {
+    if (isBadgeBelow) return undefined;
+    const shownVerdict = isCrowded && verdict?.kind !== "winner" ? undefined : verdict;
+    return shownVerdict ?? wait ?? condition ?? trouble;
+  });
   /** Orders leave a single manager at its lower edge, so its verdict stands above it. */
   let isOnlyManager = $derived(card === drawing.plan.managers);
   /** A stop that is about many nodes points at none of them. */
@@ -77,7 +84,7 @@
     <button class="node" title={label} aria-label={texts.explain(node.name)} onclick={() => player.selectNode(node.id)}>
       <strong class:hidden={!detail.hasNodeNames}><Name text={node.name} shared={shared.get(node.name)} /></strong>
     </button>
-    {#if badge && !hasStatusLine && detail.hasNodeNames && !(isOnlyManager && stamp && !isBadgeInside)}
+    {#if badge && !hasStatusLine && !isBadgeBelow && detail.hasNodeNames && !(isOnlyManager && stamp && !isBadgeInside)}
       <span class="badge" class:outside={!isBadgeInside}>{badge}</span>
     {/if}
     {#if !isSmall}<NodeMenuButton {player} {node} />{/if}
@@ -85,6 +92,8 @@
   {#if badge && hasStatusLine}<span class="status clipped" title={badge} {@attach placed(seat.status, card)}>
       {badge}
     </span>{/if}
+
+  {#if isBadgeBelow && detail.hasNodeNames}<span class="badge below">{badge}</span>{/if}
 
   {#if player.loop?.leader === node.id && hasSeveralManagers(player)}
     <span class="star" role="img" aria-label={t.ranks["leader"]} title={sight.rank(node.id)}>★</span>
@@ -101,11 +110,11 @@
   </ul>
 
   {#if seat.notes.height > 0}
-    <div {@attach placed(seat.notes, card)}><Notes notes={notesOf(player, node, "card")} /></div>
+    <div {@attach placed(seat.notes, card)}><Notes {player} {node} place="card" width={seat.notes.width} /></div>
   {/if}
 
   {#if stamp && detail.hasNodeNames}
-    <Stamp {stamp} width={card.width + 6} lineCount={isSmall || isOnlyManager ? 1 : 2} isAbove={isOnlyManager} />
+    <Stamp {stamp} width={card.width + 2} lineCount={isSmall || isOnlyManager ? 1 : 2} isAbove={isOnlyManager} />
   {/if}
 </article>
 
@@ -208,6 +217,14 @@
     bottom: calc(100% - 1px);
     z-index: 3;
     line-height: 16px;
+  }
+  .below {
+    position: absolute;
+    top: calc(100% - 4px);
+    left: 50%;
+    z-index: 3;
+    translate: -50%;
+    line-height: 15px;
   }
   .star {
     position: absolute;

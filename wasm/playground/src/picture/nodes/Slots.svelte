@@ -21,6 +21,7 @@
   let { cell, columns } = $derived(rack.slots);
   let caption = $derived(texts.wants(slots.length, player.serviceNames.get(service) ?? ""));
   let update = $derived(player.sight.facts.updates.find((running) => running.service === service));
+  let isRolledBack = $derived(player.view?.services.find(({ id }) => id === service)?.update === "rollback_completed");
   let isStale = $derived(slots.some(({ task, state }) => state === "running" && !player.running.has(task?.id ?? -1)));
 
   let summary = $derived(
@@ -35,6 +36,10 @@
     <span class="clipped" title={caption}>{caption}</span>
     {#if isStale}
       <span class="stale">{texts.lastHeard}</span>
+    {:else if update?.is_paused}
+      <b class="paused">{texts.paused}</b>
+    {:else if isRolledBack}
+      <b>{texts.isRolledBack}</b>
     {:else if update}
       <b>{(update.is_rollback ? texts.rolledBack : texts.updated)(update.done)}</b>
     {/if}
@@ -46,7 +51,7 @@
       class:framed={rack.isFramed}
       role="img"
       aria-label={summary}
-      title={summary}
+      title="{texts.about.slot} ({summary})"
       style:grid-template-columns="repeat({columns}, {cell.width}px)"
       style:grid-auto-rows="{cell.height}px"
       style:--glyph="{rack.isFramed ? 16 : cell.height * 0.82}px"
@@ -80,6 +85,7 @@
   b {
     color: var(--ink);
   }
+  .paused,
   .stale {
     color: var(--drain);
   }

@@ -64,6 +64,7 @@
   }
   .above {
     top: -11px;
+    padding-block: 0;
   }
   .winner,
   .candidate {

@@ -27,8 +27,10 @@
   let phase = $derived(look(task));
   let isGone = $derived(isLost(task, node));
   let trouble = $derived(node.is_up && !isGone ? player.sight.troubleOf(task) : undefined);
+  let condition = $derived(node.is_up && !isGone ? player.sight.conditions.get(task.id) : undefined);
 
   let status = $derived.by(() => {
+    if (condition) return `${stateName(task)}, ${texts.conditionsInFull[condition]}`;
     if (trouble) return texts.troublesInFull[trouble];
     if (isGone) return t.lastSeen(stateName(task));
     // The container hears no order to stop.
@@ -39,6 +41,7 @@
   });
 
   let word = $derived.by(() => {
+    if (condition) return texts.conditions[condition];
     if (trouble) return texts.troubles[trouble];
     if (isGone) return texts.lost;
     return status === "running" ? mark?.word : status;
@@ -59,7 +62,13 @@
   title={label}
   onclick={() => player.selectTask(task.id)}
 >
-  <Glyph look={isGone ? "stopped" : trouble === "refusing" ? "starting" : phase} {colour} {figure} {trouble} />
+  <Glyph
+    look={isGone ? "stopped" : trouble === "refusing" ? "starting" : phase}
+    {colour}
+    {figure}
+    {trouble}
+    isChecked={condition === "awaits_health"}
+  />
   {#if form !== "marked"}<span class="name"><Name text={name} shared={shared.get(service)} /></span>{/if}
   {#if form === "worded" && word}<span class="how" data-word={word}></span>{/if}
 </button>

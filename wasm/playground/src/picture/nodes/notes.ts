@@ -1,8 +1,9 @@
-/** The lines below the tasks of a card: labels, goals, volumes, containers, the registry and resources. */
-import type { NodeView, RegistrySight } from "../../core";
-import { bytes, cpus } from "../../messages/format";
+/** The lines below the tasks of a card: labels, goals, volumes, containers, images and resources. */
+import type { NodeView } from "../../core";
+import { cpus } from "../../messages/format";
 import { texts as mechanism } from "../../messages/mechanism";
 import type { CountedNode } from "../../simulation/census";
+import { gaugesOf, type Gauge } from "../../simulation/gauges";
 import type { Player } from "../../simulation/player.svelte";
 import { isWanted } from "../../simulation/tasks";
 import { textWidth } from "../../widgets/labels";
@@ -13,14 +14,29 @@ export interface Note {
   text: string;
   /** Words after the text, which stay whole if the text is shortened. */
   remark?: string;
-  isWarning?: boolean;
+  tone?: "warning" | "harm";
+  /** A volume is a disk, which takes two lines. */
+  disk?: "full" | "empty";
   /** How full the bar under the text is, from 0 to 1. */
   part?: number;
 }
 
 /** A card names so many volumes and containers. The node's sheet has all. */
 export const THING_COUNT_MAX = 2;
-const WIDTHS = { labelsMax: 190, goal: 170, thing: 220, meter: 164, condition: 176, address: 110 };
+const WIDTHS = {
+  labelsMax: 190,
+  goal: 170,
+  disk: 150,
+  container: 220,
+  meter: 164,
+  gauge: 104,
+  image: 140,
+  address: 110,
+};
+/** A card has so many lines about images. Those that it lacks come first. */
+const IMAGE_LINES_MAX = 2;
+/** A digest is shortened to so many digits. */
+const DIGEST_LENGTH = 4;
 
 /** A worker stands in the box of its zone. A manager does not, and so names its zone. */
 function labelsText({ role, labels }: Pick<NodeView, "role" | "labels">, zoneLabel: string): string {
@@ -30,16 +46,22 @@ function labelsText({ role, labels }: Pick<NodeView, "role" | "labels">, zoneLab
     .join(" ");
 }
 
-/** Returns the room that `notesOf` needs for a node at its fullest. */
+/** Returns the room that `notesOf` and `shownGauges` need for a node at its fullest. */
 export function noteRoom({ sight, overview, wanted }: Player, node: CountedNode) {
   const labels = node.member ? labelsText(node.member, overview.zoneLabel) : "";
   const widths = wanted.filter((goal) => goal.node === node.name).map(() => WIDTHS.goal);
 
   if (labels) widths.push(Math.min(WIDTHS.labelsMax, textWidth(labels, LETTER_SIZE) + 2));
-  widths.push(...Array<number>(Math.min(THING_COUNT_MAX, node.thingCount)).fill(WIDTHS.thing));
-  if (sight.hasDetails) widths.push(WIDTHS.address);
-  widths.push(...Array<number>(sight.hasDetails ? 2 : node.meterCount).fill(WIDTHS.meter));
-  widths.push(...Array<number>(node.conditionCount).fill(WIDTHS.condition));
+
+  const { volumes, standalones, cpuMeters, gauges, allGauges, imageLines } = node.notes;
+  const addLines = (count: number, width: number) => widths.push(...Array<number>(count).fill(width));
+  const diskCount = Math.min(THING_COUNT_MAX, volumes);
+  addLines(2 * diskCount, WIDTHS.disk);
+  addLines(Math.min(THING_COUNT_MAX - diskCount, standalones), WIDTHS.container);
+  addLines(Math.min(IMAGE_LINES_MAX, imageLines), WIDTHS.image);
+  addLines(sight.hasDetails ? 1 : 0, WIDTHS.address);
+  addLines(sight.hasDetails ? 1 : cpuMeters, WIDTHS.meter);
+  addLines(2 * (sight.hasDetails ? allGauges : gauges), WIDTHS.gauge);
 
   return { noteCount: widths.length, noteWidth: Math.max(0, ...widths) };
 }
@@ -54,7 +76,7 @@ function goals(player: Player, node: NodeView): Note[] {
       if (count + running === 0) return [];
 
       const text = `${mechanism.goal}: ${service}`;
-      if (running > count) return { text, remark: mechanism.surplus(running - count), isWarning: true };
+      if (running > count) return { text, remark: mechanism.surplus(running - count), tone: "warning" };
       return { text, remark: mechanism.filled(running, count), part: running / count };
     });
 }
@@ -63,10 +85,11 @@ function things({ sight }: Player, node: NodeView): Note[] {
   const volumes = sight.facts.volumes
     .filter((volume) => volume.node === node.id)
     .sort((a, b) => Number(b.is_left_behind) - Number(a.is_left_behind))
-    .map(({ name, is_used, is_left_behind }): Note => {
+    .map(({ name, is_used, is_left_behind, lacks_earlier_data }): Note => {
       const text = `${mechanism.volume} ${name}`;
-      if (is_left_behind) return { text, remark: mechanism.leftBehind, isWarning: true };
-      return { text, remark: is_used ? "" : mechanism.unused };
+      if (lacks_earlier_data) return { text, disk: "empty", remark: mechanism.startedEmpty, tone: "harm" };
+      if (is_left_behind) return { text, disk: "full", remark: mechanism.leftBehind, tone: "warning" };
+      return { text, disk: "full", remark: is_used ? "" : mechanism.unused };
     });
 
   const containers = sight.facts.standalones
@@ -79,38 +102,39 @@ function things({ sight }: Player, node: NodeView): Note[] {
   return [...volumes, ...containers];
 }
 
-function meters(node: NodeView, showsEmpty: boolean): Note[] {
-  const meter = (name: string, total: number, free: number, format: (amount: number) => string) => ({
-    text: `${name} ${format(total - free)} / ${format(total)}`,
-    part: total > 0 ? (total - free) / total : 0,
-  });
-
-  return [
-    meter(mechanism.cpuReserved, node.cpu_nano, node.cpu_free_nano, cpus),
-    meter(mechanism.reserved, node.memory_bytes, node.memory_free_bytes, bytes),
-  ].filter(({ part }) => showsEmpty || part > 0);
+function cpuMeter({ cpu_nano: total, cpu_free_nano: free }: NodeView, showsEmpty: boolean): Note[] {
+  const part = total > 0 ? (total - free) / total : 0;
+  return showsEmpty || part > 0
+    ? [{ text: `${mechanism.cpuReserved} ${cpus(total - free)} / ${cpus(total)}`, part }]
+    : [];
 }
 
-/** Shows what the containers of a node really use, which the scheduler does not know. */
-function memoryInUse({ sight, frame }: Player, node: NodeView): Note[] {
-  const use = sight.facts.memory.find((entry) => entry.node === node.id);
-  if (!use) return [];
-
-  const leakingSeconds = Math.max(0, (frame?.now ?? 0) - use.at_ns) / 1e9;
-  const used = Math.min(node.memory_bytes, use.used_bytes + use.leak_bytes_per_second * leakingSeconds);
-  const text = `${mechanism.memoryInUse} ${bytes(used)} / ${bytes(node.memory_bytes)}`;
-  return [{ text, part: node.memory_bytes > 0 ? used / node.memory_bytes : 0 }];
+/** Returns `shop:1`, or `shop@9f3a…` for a digest, without the registry and the path. */
+function shortImage(name: string): string {
+  const [repository = "", digest] = name.replace(/^.*\//, "").split("@sha256:");
+  return digest ? `${repository}@${digest.slice(0, DIGEST_LENGTH)}…` : repository;
 }
 
-function absentRegistries({ are_all_stopped, exceptions, closed_ports }: RegistrySight): string {
-  if (are_all_stopped) return exceptions.length > 0 ? mechanism.someRegistries : mechanism.registry;
-  return `${mechanism.registry} ${[...exceptions, ...closed_ports.map((port) => `:${port}`)].join(", ")}`;
+/** Without its registry, a node can start only the images that it has under the name that a task asks for. */
+function images({ sight }: Player, node: NodeView): Note[] {
+  return (sight.facts.registries?.images ?? [])
+    .filter((image) => image.node === node.id)
+    .sort((a, b) => Number(a.is_present) - Number(b.is_present))
+    .flatMap(({ needed, is_present, other_name }): Note[] => {
+      if (is_present) return [{ text: `✓ ${mechanism.hasImage(shortImage(needed))}` }];
+
+      const lack: Note = { text: `✗ ${mechanism.needsImage(shortImage(needed))}`, tone: "harm" };
+      return other_name === null ? [lack] : [lack, { text: mechanism.hasImage(shortImage(other_name)) }];
+    });
 }
 
-/** Each node pulls for itself, so each says that a registry is away. */
-function registry({ sight }: Player): Note[] {
-  const { registries } = sight.facts;
-  return registries ? [{ text: absentRegistries(registries), remark: mechanism.away, isWarning: true }] : [];
+/** Returns the bars of memory for a node's card, or all of them for its sheet. */
+export function shownGauges(player: Player, node: NodeView, place: "card" | "sheet"): Gauge[] {
+  const { facts, hasDetails, knowsFree } = player.sight;
+  // Only a leak reads the clock, so other cards are not drawn again in every frame.
+  const leaks = facts.memory.some((use) => use.node === node.id && use.leak_bytes_per_second > 0);
+  const gauges = gaugesOf(node, facts, leaks ? (player.frame?.now ?? 0) : 0, place === "sheet" || hasDetails);
+  return gauges.filter(({ kind }) => knowsFree || kind !== "reserved");
 }
 
 /** Returns the notes of a node for its card, or all of them for its sheet. */
@@ -123,9 +147,8 @@ export function notesOf(player: Player, node: NodeView, place: "card" | "sheet")
     ...goals(player, node),
     ...(labels ? [{ text: labels }] : []),
     ...things(player, node).slice(0, isCard ? THING_COUNT_MAX : undefined),
+    ...images(player, node).slice(0, isCard ? IMAGE_LINES_MAX : undefined),
     ...(hasDetails ? [{ text: node.address }] : []),
-    ...(player.sight.knowsFree ? meters(node, hasDetails) : []),
-    ...memoryInUse(player, node),
-    ...registry(player),
+    ...(player.sight.knowsFree ? cpuMeter(node, hasDetails) : []),
   ];
 }

@@ -78,7 +78,7 @@ export function verdicts(why: Why, service: string, receivers: string[]): Map<st
       node.name,
       isReceiver
         ? { kind: "winner", text: `✓ ${texts.chosen}: ${text}`, brief: chosen, turn }
-        : { kind: "compared", text, brief: texts.hadTasks(node.service_tasks), turn },
+        : { kind: "compared", text, brief: texts.had(node.service_tasks, service), turn },
     );
   }
   return stamps;

@@ -62,6 +62,24 @@ export function troubleStamp(player: Player, node: NodeView, tasks: Task[]): Sta
   return undefined;
 }
 
+/** Returns what holds a task of a node back, or has just ended one, if its state does not say that. */
+export function conditionStamp({ sight }: Player, node: NodeView, tasks: Task[]): Stamp | undefined {
+  if (!node.is_up) return undefined;
+
+  // A kill stays on its bar for longer than its task stays on the card.
+  const containers = sight.facts.memory.find((use) => use.node === node.id)?.containers ?? [];
+  const conditions = tasks.flatMap((task) => sight.conditions.get(task.id) ?? []);
+  const condition = containers.some(({ kill }) => kill) ? "out_of_memory" : conditions[0];
+  if (!condition) return undefined;
+
+  return {
+    kind: condition === "awaits_health" ? "remark" : "trouble",
+    text: picture.conditionsInFull[condition],
+    brief: picture.conditions[condition],
+    turn: 0,
+  };
+}
+
 /** Returns what a node waits for, or how it has voted, for the times when it has no verdict. */
 export function waitStamp(player: Player, node: NodeView): Stamp | undefined {
   const { sight } = player;

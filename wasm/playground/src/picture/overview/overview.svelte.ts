@@ -1,7 +1,6 @@
 /** How the user looks at one swarm: which services are marked, and how its nodes are grouped. */
 import type { NodeView, ServiceView } from "../../core";
 import type { Sight } from "../sight.svelte";
-import { PICTURED_NODES_MAX } from "../../simulation/census";
 import type { Player } from "../../simulation/player.svelte";
 import { countByNode, isShown } from "../../simulation/tasks";
 import { grouped, keysOf, labelOf, ROLE, usualKey, ZONE, type Group } from "./groups";
@@ -67,7 +66,7 @@ export class Overview {
 
     // A lesson needs the room, and shows only what it is about.
     this.keys = $derived(player.isLesson ? [] : keysOf(this.nodes));
-    const wanted = $derived(this.wanted ?? (this.nodes.length > PICTURED_NODES_MAX ? "" : usualKey(this.keys)));
+    const wanted = $derived(this.wanted ?? usualKey(this.keys));
     this.key = $derived(this.keys.includes(wanted) ? wanted : "");
     this.zoneLabel = $derived.by(() => {
       // The picture always sets the managers apart.

@@ -1,5 +1,6 @@
 /** Paints the cells of a large cluster on a canvas. */
 import type { NodeView } from "../../core";
+import { isLost } from "../../simulation/standing";
 import { countByNode, look, type Look, type Task } from "../../simulation/tasks";
 import type { Point, Rect } from "../layout/geometry";
 import { GAP, markCorner, type Plan, type Scene } from "./cells";
@@ -9,7 +10,7 @@ type Colours = ReturnType<typeof coloursOf>;
 
 /** Below this distance all marks are square, which is faster to draw. */
 const ROUND_PITCH_MIN = 7;
-/** The opacity of tasks that are not marked, and of the shade on a node that is ruled out. */
+/** The opacity of tasks that are lost or not marked, and of the shade on a node that is ruled out. */
 const DIMMED_OPACITY = 0.25;
 const STRUCK_OPACITY = 0.07;
 
@@ -105,7 +106,9 @@ function paintNames(context: Context, plan: Plan, { nodes, struck, leader }: Sce
 
 function paintTasks(context: Context, plan: Plan, scene: Scene, colours: Colours) {
   const size = plan.pitch - Math.max(1.5, plan.pitch / 7);
-  const cells = new Map(scene.nodes.map(({ id }, index) => [id, { corner: plan.corners[index], markCount: 0 }]));
+  const cells = new Map(
+    scene.nodes.map((node, index) => [node.id, { node, corner: plan.corners[index], markCount: 0 }]),
+  );
 
   for (const task of scene.tasks) {
     const cell = cells.get(task.node ?? -1);
@@ -117,7 +120,7 @@ function paintTasks(context: Context, plan: Plan, scene: Scene, colours: Colours
 
     const livery = scene.liveryOf(task);
     const colour = isDimmed(scene, task) ? colours.muted : livery.colour;
-    context.globalAlpha = isDimmed(scene, task) ? DIMMED_OPACITY : 1;
+    context.globalAlpha = isDimmed(scene, task) || isLost(task, cell.node) ? DIMMED_OPACITY : 1;
     context.fillStyle = colour;
     context.strokeStyle = colour;
     paintMark(context, look(task), corner, size, livery.figure !== "circle" || plan.pitch < ROUND_PITCH_MIN);

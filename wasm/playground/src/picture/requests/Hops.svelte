@@ -1,34 +1,49 @@
 <script lang="ts">
-  /** The way of one request in the picture: into its entry node, and from there through the mesh to the task. */
+  /** One request as one dot: into its entry node, through the mesh, and to the task that gets it. */
+  import { untrack } from "svelte";
   import type { RequestSight } from "../../core";
   import type { Drawing } from "../drawing.svelte";
-  import { footOf, pathOf, swing, type Point } from "../layout/geometry";
-  import { hopPath } from "../layout/routes";
+  import { footOf, pathOf, type Point } from "../layout/geometry";
+  import { feedPath, hopPath } from "../layout/routes";
   import { hasFailed, lastHop } from "../nodes/marks";
+  import { isStill, keyframesAlong } from "../wires/flights";
 
   let { drawing, request }: { drawing: Drawing; request: RequestSight } = $props();
 
   const RADIUS = 10;
+  const TRAVEL_MS = 1_400;
 
   let door = $derived(drawing.seats.get(request.entry ?? -1));
   let host = $derived(drawing.seats.get(request.receiver?.node ?? -1));
   let isFailure = $derived(hasFailed(request));
+  let sentAt = $derived(request.began_ns);
 
-  let points = $derived.by((): Point[] => {
-    if (!door || !host) return [door, host].flatMap((seat) => (seat ? footOf(seat.card) : []));
+  /** From the entry node to that of the task. On one card, the two ends stand apart. */
+  let hop = $derived.by((): Point[] => {
+    const between = door && host ? hopPath(drawing.plan, door, host) : [];
+    if (between.length > 0) return between;
 
-    const hasOwnWires = door.card === door.dock && host.card === host.dock;
-    if (door !== host && hasOwnWires) return hopPath(drawing.plan, door, host);
-
-    // The two ends stand apart, also on the same card.
-    const start = footOf(door.card);
-    const end = footOf(host.card);
-    const level = Math.max(start.y, end.y) + 2 * RADIUS;
-    return swing({ ...start, x: start.x - 2 * RADIUS }, { ...end, x: end.x + 2 * RADIUS }, level);
+    const feet = [door, host].flatMap((seat) => (seat ? footOf(seat.card) : []));
+    return feet.map((foot, index) => ({ ...foot, x: foot.x + (feet.length - 1 - 2 * index) * 2 * RADIUS }));
   });
+
+  let points = $derived.by(() => {
+    const place = drawing.placeOf(request.receiver?.task ?? null);
+    const arrival = hop.at(-1);
+    return place && arrival ? [...hop, ...feedPath(place.seat, place.index, arrival)] : hop;
+  });
+  let end = $derived(points.at(-1));
+
+  /** The dot travels once, in real time, since the request itself takes a few milliseconds. */
+  function travel(dot: HTMLElement) {
+    if (isStill()) return undefined;
+
+    const flight = dot.animate(keyframesAlong(untrack(() => points)), { duration: TRAVEL_MS, easing: "ease-in-out" });
+    return () => flight.cancel();
+  }
 </script>
 
-{#snippet hop(at: Point | undefined, number: number, isEnd: boolean)}
+{#snippet station(at: Point | undefined, number: number, isEnd: boolean)}
   {#if at}
     <g class:failed={isFailure && isEnd} transform="translate({at.x} {at.y})">
       <circle r={RADIUS} /><text>{isFailure && isEnd ? "✗" : number}</text>
@@ -38,14 +53,32 @@
 
 <svg class="hops layer" aria-hidden="true">
   <path class:failed={isFailure} d={pathOf(points)} />
-  {#if door}{@render hop(points[0], 1, !host)}{/if}
-  {#if host}{@render hop(points.at(-1), lastHop(request), true)}{/if}
+  {#if door}{@render station(hop[0], 1, !host)}{/if}
+  {#if host}{@render station(hop.at(-1), lastHop(request), true)}{/if}
 </svg>
+{#key sentAt}
+  {#if end}
+    <i class="traveller" class:failed={isFailure} style:transform="translate({end.x}px, {end.y}px)" {@attach travel}
+    ></i>
+  {/if}
+{/key}
 
 <style>
-  svg {
+  svg,
+  i {
     z-index: 5;
     color: var(--accent);
+  }
+  i {
+    position: absolute;
+    top: -6px;
+    left: -8px;
+    width: 12px;
+    height: 12px;
+    border-radius: 50%;
+    box-shadow: 0 0 0 2px var(--paper);
+    background: currentColor;
+    pointer-events: none;
   }
   .failed {
     color: var(--trouble);

@@ -1,10 +1,11 @@
 <script lang="ts">
-  /** The people and their requests. The dots move on a canvas behind the cards, so a request goes into a node. */
+  /** The people and their requests. Bands and hops lie behind the cards; feeds and dots go over them, up to a task. */
   import type { Requests } from "../../core";
   import type { Drawing } from "../drawing.svelte";
   import { pathOf } from "../layout/geometry";
   import { placed } from "../place";
   import { isStill } from "../wires/flights";
+  import { texts } from "../texts";
   import Client from "./Client.svelte";
   import { Dots } from "./stream";
   import { fortuneOf, Roads, trafficOf } from "./traffic";
@@ -32,6 +33,8 @@
       return requests ? { rect, requests, ...trafficOf(drawing, roads, requests, rect) } : [];
     });
   });
+
+  const joined = (paths: Set<string>) => [...paths].join("");
 
   const dots = new Dots();
   let canvas: HTMLCanvasElement | undefined = $state();
@@ -82,9 +85,11 @@
 </script>
 
 <svg class="layer" aria-hidden="true">
-  {#each clients as { entries, hops, crosses, barrier }, index (index)}
-    <path class="band" d={entries} />
-    <path class="band mesh" d={hops} />
+  {#each clients as { entries, deadEntries, hops, deadHops, crosses, barrier }, index (index)}
+    <path class="band" d={joined(entries)}><title>{texts.about.band}</title></path>
+    <path class="band blocked" d={joined(deadEntries)} />
+    <path class="hop" d={joined(hops)}><title>{texts.about.hop}</title></path>
+    <path class="hop fails" d={joined(deadHops)}><title>{texts.about.deadEnd}</title></path>
     {#if barrier}
       <path class="band blocked" d={pathOf([barrier.start, barrier.turn])} />
       <path class="barrier" d="M{barrier.turn.x - 30} {barrier.turn.y}h60" />
@@ -92,10 +97,17 @@
     {#each crosses as { x, y }, place (place)}<path class="cross" d="M{x - 4} {y - 4}l8 8m0-8-8 8" />{/each}
   {/each}
 </svg>
-<canvas class="layer" bind:this={canvas} aria-hidden="true"></canvas>
+<svg class="layer over" aria-hidden="true">
+  {#each clients as { feeds }, index (index)}
+    {#each feeds as { task, paths, state, colour } (task)}
+      <path class="feed {state}" data-feeds={task} style:color={colour} d={joined(paths)} />
+    {/each}
+  {/each}
+</svg>
+<canvas class="layer over" bind:this={canvas} aria-hidden="true"></canvas>
 
 {#each clients as { rect, requests }, index (index)}
-  <div {@attach placed(rect)}><Client {player} {requests} /></div>
+  <div class="over" {@attach placed(rect)}><Client {player} {requests} /></div>
 {/each}
 
 <style>
@@ -105,8 +117,34 @@
     stroke-width: 11;
     stroke-linejoin: round;
   }
-  .mesh {
-    stroke-width: 4;
+  .band,
+  .hop {
+    pointer-events: stroke;
+  }
+  .over {
+    z-index: 2;
+  }
+  .hop,
+  .feed {
+    fill: none;
+    stroke: currentColor;
+    stroke-width: 2;
+    stroke-linejoin: round;
+  }
+  .hop {
+    color: var(--faint);
+    stroke-dasharray: 4 3;
+  }
+  .fails {
+    stroke: var(--down);
+    stroke-width: 2.5;
+    stroke-dasharray: 4 3;
+  }
+  .queues {
+    stroke: var(--down);
+    stroke-width: 6;
+    stroke-linecap: round;
+    stroke-dasharray: 0 7;
   }
   .blocked {
     stroke: var(--down-wash);

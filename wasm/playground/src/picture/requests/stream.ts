@@ -32,6 +32,8 @@ const DOT_COUNT_MAX = 40;
 const WORTHS = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
 /** Streams do not send in step. Multiples of this share lie far apart. */
 const PHASE = 0.618;
+/** A failing request arrives after this part of its time, and then falls back a little as a cross. */
+const FAILS_AT = 0.75;
 const DOT_RADIUS = 4;
 /** Both colours are seen on light and on dark paper. */
 const FAILED = "#d2392c";
@@ -106,9 +108,8 @@ export class Dots {
     for (const { stream, part } of this.#dots) {
       if (stream.end === "ok") drawDot(context, stream.at(part), stream.colour, stream.figure);
       else if (stream.end === "open") drawDot(context, stream.at(part), WAITING);
-      // A request that fails gets to where it fails in half of its time, and falls back as a cross.
-      else if (part < 0.5) drawDot(context, stream.at(2 * part), FAILED);
-      else drawCross(context, stream.at(2 - 2 * part));
+      else if (part < FAILS_AT) drawDot(context, stream.at(part / FAILS_AT), FAILED);
+      else drawCross(context, stream.at(1 - (part - FAILS_AT)));
     }
   }
 }

@@ -7,12 +7,10 @@
   import { texts } from "../texts";
   import CutSign from "./CutSign.svelte";
   import { isStill } from "./flights";
-  import { linksOf, type Link } from "./links";
+  import { CRACK, HEART, linksOf, type Link } from "./links";
 
   let { drawing }: { drawing: Drawing } = $props();
 
-  const HEART = "M0 8C-14-1-8-12 0-5 8-12 14-1 0 8Z";
-  const CRACK = "M1-6-2-1 2 1-1 7";
   /** The nodes do not beat in step. Multiples of this share lie far apart. */
   const PHASE = 0.382;
   /** A heart travels between these parts of its wire, which keeps it clear of both cards. */
@@ -46,6 +44,7 @@
       <CutSign cut={link.cut} at={link.at(0.5)} />
     {:else if player.loop?.leader !== null && !hasArrow(link) && !(link.isBetweenManagers && link.state === "silent")}
       <g class="heartbeat {link.state}" transform={transformOf(link, index)}>
+        <title>{link.state === "silent" ? texts.about.brokenHeart : texts.about.heart}</title>
         <path d={HEART} />
         {#if link.state === "silent"}
           <path class="crack" d={CRACK} />
@@ -74,6 +73,7 @@
   }
   .heartbeat {
     fill: var(--good);
+    pointer-events: auto;
   }
   .heartbeat.connecting {
     fill: var(--paper);

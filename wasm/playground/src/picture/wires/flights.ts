@@ -21,7 +21,7 @@ const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 export const isStill = () => reducedMotion.matches;
 
 /** The compositor plays transforms by itself, whereas an `offset-path` needs the main thread in every frame. */
-function keyframesAlong(points: Point[]): Keyframe[] {
+export function keyframesAlong(points: Point[]): Keyframe[] {
   const pointAt = way(points);
   return Array.from({ length: LEG_COUNT + 1 }, (_, leg) => {
     const { x, y } = pointAt(leg / LEG_COUNT);

@@ -19,6 +19,10 @@ export interface Link {
   hasRoomForWords: boolean;
 }
 
+/** The SVG paths of a heart, and of the crack in a broken one. */
+export const HEART = "M0 8C-14-1-8-12 0-5 8-12 14-1 0 8Z";
+export const CRACK = "M1-6-2-1 2 1-1 7";
+
 /** A shared wire shows the best state of its nodes. The cards show which of them have failed. */
 const BEST_FIRST: Link["state"][] = ["beating", "connecting", "idle", "silent"];
 const WORDED_WIDTH_MIN = 150;

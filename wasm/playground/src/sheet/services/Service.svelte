@@ -123,6 +123,7 @@
   <p
     class="count"
     class:short={isShort}
+    class:none={isShort && alive === 0}
     class:hidden={!showsCount}
     title={isJob(service) ? t.jobTasksAbout : undefined}
   >
@@ -207,6 +208,9 @@
   .short {
     color: var(--drain);
     font-weight: 600;
+  }
+  .none {
+    color: var(--down);
   }
   .acts button {
     margin-block: 0.2rem;
