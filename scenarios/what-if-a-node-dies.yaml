@@ -19,7 +19,7 @@ cluster:
   workers: 2
 
 traffic:
-  - {name: people, to: 8080, nodes: [manager1], rate: 10, from: 5s, until: 65s}
+  - {name: people, to: 8080, nodes: [worker1, worker2], check_every: 1s, rate: 10, from: 5s, until: 65s}
 
 steps:
   - at: 1s

@@ -29,7 +29,7 @@ images:
   shop:2: {health: {passes_after: 12s}}
 
 traffic:
-  - {name: people, to: 8080, nodes: [manager1], rate: 10, from: 10s, until: 90s}
+  - {name: people, to: 8080, nodes: [worker1, worker2], check_every: 1s, rate: 10, from: 10s, until: 90s}
 
 steps:
   - at: 1s

@@ -19,7 +19,7 @@ cluster:
   workers: 3
 
 traffic:
-  - {name: people, to: 8080, rate: 20, from: 5s, until: 50s}
+  - {name: people, to: 8080, nodes: [worker1, worker2, worker3], rate: 20, from: 5s, until: 50s}
 
 steps:
   - at: 1s

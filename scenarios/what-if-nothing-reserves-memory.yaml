@@ -24,8 +24,11 @@ images:
   db:1: {memory: 1300MiB}
   web:1: {memory: 900MiB}
 
+choices:
+  - {choice: node, of: db.1, nth: 1, is: worker1}
+
 traffic:
-  - {name: clients of db, to: 5432, nodes: [manager1], rate: 10, from: 5s, until: 60s}
+  - {name: clients of db, to: 5432, nodes: [worker1], rate: 10, from: 5s, until: 60s}
 
 steps:
   - at: 1s

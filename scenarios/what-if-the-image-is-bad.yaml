@@ -25,7 +25,7 @@ images:
   shop:2: {exits: {code: 1, after: 1s}}
 
 traffic:
-  - {name: people, to: 8080, nodes: [manager1], rate: 10, from: 5s, until: 75s}
+  - {name: people, to: 8080, nodes: [worker1, worker2, worker3], rate: 10, from: 5s, until: 75s}
 
 steps:
   - at: 1s

@@ -24,7 +24,7 @@ images:
   web:1: {memory: 300MiB}
 
 traffic:
-  - {name: people, to: 8080, nodes: [manager1], rate: 10, from: 5s, until: 50s}
+  - {name: people, to: 8080, nodes: [worker1, worker2, worker3], rate: 10, from: 5s, until: 50s}
 
 steps:
   - at: 1s

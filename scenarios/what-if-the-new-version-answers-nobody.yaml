@@ -27,7 +27,7 @@ images:
   api:2: {port: 3000, health: {never_passes: true}}
 
 traffic:
-  - {name: people, to: 8080, rate: 10, from: 10s, until: 60s}
+  - {name: people, to: 8080, nodes: [worker1, worker2, worker3], rate: 10, from: 10s, until: 60s}
 
 steps:
   - at: 1s

@@ -21,7 +21,7 @@ cluster:
   workers: 3
 
 traffic:
-  - {name: people, to: 8080, nodes: [manager1], rate: 20, from: 5s, until: 60s}
+  - {name: people, to: 8080, nodes: [worker1, worker2], rate: 20, from: 5s, until: 60s}
 
 steps:
   - at: 1s

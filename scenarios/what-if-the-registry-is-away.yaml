@@ -29,7 +29,7 @@ files:
         deploy: {replicas: 3}
 
 traffic:
-  - {name: people, to: 8080, nodes: [manager1], rate: 10, from: 5s, until: 45s}
+  - {name: people, to: 8080, nodes: [worker1, worker2, worker3], rate: 10, from: 5s, until: 45s}
 
 steps:
   - at: 1s

@@ -27,7 +27,7 @@ images:
   shop:2: {warm_up: 5s}
 
 traffic:
-  - {name: people, to: 8080, rate: 20, from: 10s, until: 60s}
+  - {name: people, to: 8080, nodes: [worker1, worker2, worker3], rate: 20, from: 10s, until: 60s}
 
 steps:
   - at: 1s

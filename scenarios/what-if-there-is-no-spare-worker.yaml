@@ -21,7 +21,7 @@ cluster:
   workers: 3
 
 traffic:
-  - {name: people, to: 8080, nodes: [manager1], rate: 10, from: 5s, until: 45s}
+  - {name: people, to: 8080, nodes: [worker1, worker3], rate: 10, from: 5s, until: 45s}
 
 steps:
   - at: 1s

@@ -24,7 +24,7 @@ images:
   shop: {capacity: 1, service_time: 100ms}
 
 traffic:
-  - {name: people, to: 8080, rate: 5, from: 5s, until: 45s}
+  - {name: people, to: 8080, nodes: [worker1, worker2, worker3], rate: 5, from: 5s, until: 45s}
 
 steps:
   - at: 1s

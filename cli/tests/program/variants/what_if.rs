@@ -210,8 +210,17 @@ fn a_bad_image_breaks_one_task_or_none_or_all() {
 fn without_a_health_check_tasks_get_requests_too_early() {
     ask(
         "what-if-the-update-has-a-health-check",
-        &["requests | 118 of 1000 fail | 85 of 1000 fail | none fail"],
+        &["requests | 119 of 1000 fail | 86 of 1000 fail | none fail"],
         "did not listen yet",
+    );
+}
+
+#[test]
+fn a_client_goes_on_without_a_worker_that_is_taken_away() {
+    ask(
+        "what-if-the-image-is-bad --set workers=2",
+        &["shop at the end | 2/3 | 3/3 | 0/3"],
+        "non-zero exit",
     );
 }
 

@@ -113,7 +113,7 @@ impl ParsedScenario {
     /// Removes the last `count` machines with a role.
     fn shrink(&mut self, role: NodeRole, count: usize) -> Result<(), EditError> {
         // Machines that the scenario names go after all others, and `remove_machines` refuses them.
-        let mentions = self.named_machines();
+        let mentions = self.named_machines(|_| true);
         let (named, unnamed): (Vec<_>, Vec<_>) = self
             .members(role)
             .rev()
@@ -278,6 +278,7 @@ impl ParsedScenario {
     }
 
     /// Removes machines, unless the scenario names one of them or would have no manager left.
+    /// A client that enters at several nodes goes on with those that stay.
     fn remove_machines(&mut self, names: &BTreeSet<String>) -> Result<(), EditError> {
         let stays = |name: &String| !names.contains(name);
         if !names.is_empty() && !self.members(NodeRole::Manager).any(|it| stays(&it.name)) {
@@ -287,7 +288,7 @@ impl ParsedScenario {
             ));
         }
 
-        let named = self.named_machines();
+        let named = self.named_machines(|entry_nodes| !entry_nodes.iter().any(stays));
         if let Some((name, part)) = names.iter().find_map(|it| named.get_key_value(it)) {
             return Err(EditError::new(
                 format!("the cluster cannot do without `{name}`: {part} names it"),
@@ -299,12 +300,18 @@ impl ParsedScenario {
         self.engine_versions.retain(|name, _| stays(name));
         self.engines.own_stores.retain(|name, _| stays(name));
         forget_machines(&mut self.existing, names);
+        for client in &mut self.traffic {
+            if let TrafficTarget::Port { nodes, .. } = &mut client.target {
+                nodes.retain(stays);
+            }
+        }
         Ok(())
     }
 
     /// Maps each word that may name a machine to where the scenario mentions it, such as "a step".
-    /// Of several mentions, the last one is kept.
-    fn named_machines(&self) -> FlatMap<String, &'static str> {
+    /// Of several mentions, the last one is kept. `counts` chooses among the clients that enter at
+    /// some nodes.
+    fn named_machines(&self, counts: impl Fn(&[String]) -> bool) -> FlatMap<String, &'static str> {
         let mut named = FlatMap::new();
         let mut add_words = |text: &str, part| {
             let words = text.split(|it: char| !it.is_alphanumeric() && !"._-".contains(it));
@@ -330,11 +337,12 @@ impl ParsedScenario {
 
         for client in &self.traffic {
             match &client.target {
-                TrafficTarget::Port { nodes, .. } => {
+                TrafficTarget::Port { nodes, .. } if counts(nodes) => {
                     for node in nodes {
                         add_words(node, "a client");
                     }
                 }
+                TrafficTarget::Port { .. } => {}
                 TrafficTarget::Name { on, .. } => add_words(on, "a client"),
             }
         }
