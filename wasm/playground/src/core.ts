@@ -983,7 +983,7 @@ export type MemoryKill = "over_limit" | "node_full";
 export interface MemorySight {
   /** The time of `used_bytes`. */
   at_ns: number;
-  /** The running containers, and then those that were killed for memory and whose successors have not started yet. */
+  /** The containers that use memory, and then those that were killed for it and whose successors have not taken any yet. */
   containers: ContainerMemory[];
   /** How fast that grows until the next event. */
   leak_bytes_per_second: number;

@@ -162,6 +162,11 @@ impl Container {
         self.memory_kill = Some(cause);
     }
 
+    /// Whether its process has begun to take its memory by `now`.
+    pub(crate) fn has_taken_memory_by(&self, now: SimTime) -> bool {
+        self.started_at.is_some_and(|at| at + FILL_AFTER_NS <= now)
+    }
+
     /// Returns why the kernel has killed the process for memory, if it has by `now`.
     pub(crate) fn memory_kill_by(&self, now: SimTime) -> Option<HiddenCause> {
         self.exit_code_at(now).and(self.memory_kill)

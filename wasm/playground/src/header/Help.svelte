@@ -28,7 +28,7 @@
 
 <style>
   dialog {
-    max-width: 30rem;
+    width: 46rem;
   }
   dl {
     margin: 0.5rem 0 0;

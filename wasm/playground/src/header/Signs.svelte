@@ -50,7 +50,8 @@
     align-items: center;
   }
   .parts {
-    flex-direction: column;
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(min(19rem, 100%), 1fr));
     margin-top: 0.6rem;
   }
   svg,

@@ -91,6 +91,10 @@ test("two tasks overflow their node, unless a reservation keeps one out", async 
   await expect(page.getByRole("article", { name: /^manager1/ }).locator(".gauge")).toHaveCount(0);
   expect(await smallTexts(page)).toEqual([]);
   await expectAccessible(page);
+
+  // The next db has just started, and has taken no memory yet.
+  await standAt(page, 37);
+  await expect(full.locator(".overflow")).toBeVisible();
 });
 
 test("a task is measured against its limit, and not against a large node", async ({ page }) => {

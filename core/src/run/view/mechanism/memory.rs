@@ -21,8 +21,8 @@ pub struct MemorySight {
     pub leak_bytes_per_second: u64,
     /// The time of `used_bytes`.
     pub at_ns: u64,
-    /// The running containers, and then those that were killed for memory and whose successors
-    /// have not started yet.
+    /// The containers that use memory, and then those that were killed for it and whose successors
+    /// have not taken any yet.
     pub containers: Vec<ContainerMemory>,
 }
 
@@ -91,6 +91,7 @@ fn use_of(swarm: &Swarm, node: NodeId) -> MemorySight {
     });
 
     let mut containers: Vec<ContainerMemory> = running.collect();
+    containers.retain(|it| it.bytes > 0 || it.leak_bytes_per_second > 0);
     if swarm.has_power(node) {
         let views = swarm.task_containers(node);
         containers.extend(views.filter_map(|view| last_kill(swarm, &view)));
@@ -114,11 +115,11 @@ fn last_kill(swarm: &Swarm, view: &ContainerOf<'_>) -> Option<ContainerMemory> {
     };
 
     let task = context.store.task(view.task)?;
-    let has_started = |other: &Task| {
-        let started_at = swarm.cluster().container_of(other).map(|it| it.started_at);
-        started_at.flatten().is_some_and(|at| at <= context.now)
+    let has_taken_memory = |other: &Task| {
+        let container = swarm.cluster().container_of(other);
+        container.is_some_and(|it| it.has_taken_memory_by(context.now))
     };
-    if slot_mates(swarm, task).any(|other| other.id > task.id && has_started(other)) {
+    if slot_mates(swarm, task).any(|other| other.id > task.id && has_taken_memory(other)) {
         return None;
     }
 

@@ -132,12 +132,22 @@ export function entryPath(plan: Plan, client: Rect, door: Seat): Point[] {
   return rounded([...start, { x: lane, y: level }, { x: lane, y: height }, ...end], 28);
 }
 
+/** Returns the hop from the managers to a worker. In a box of several rows, it goes on at the left of the cards. */
+function hopDown(plan: Plan, { card, dock }: Seat): Point[] {
+  const beside = wireDown(plan, dock, -BESIDE_WIRE);
+  if (card === dock) return beside;
+
+  const x = card.x - GUTTER;
+  const level = bottom(card) + GUTTER;
+  return [...beside, { x, y: dock.y }, { x, y: level }, { x: footOf(card).x, y: level }, footOf(card)];
+}
+
 /** Returns the hop through the routing mesh, from the node at which a request has entered to that of its task. */
 export function hopPath(plan: Plan, door: Seat, host: Seat): Point[] {
   if (door === host) return [];
   if (door.isManager && host.isManager) return wireAcross(door, host);
-  if (door.isManager) return wireDown(plan, host.dock, -BESIDE_WIRE);
-  if (host.isManager) return wireDown(plan, door.dock, -BESIDE_WIRE).reverse();
+  if (door.isManager) return hopDown(plan, host);
+  if (host.isManager) return hopDown(plan, door).reverse();
 
   const shift = host.card.x < door.card.x ? -BESIDE_BAND : BESIDE_BAND;
   const descent = ascentTo(plan, door, shift);

@@ -55,8 +55,9 @@
   let wait = $derived(isSmall && hasStatusLine ? undefined : waitStamp(player, node));
   let trouble = $derived(detail.tasks === "worded" ? undefined : troubleStamp(player, node, drawing.tasksOn(node.id)));
   let condition = $derived(conditionStamp(player, node, drawing.tasksOn(node.id)));
+  let isInRows = $derived(!seat.isManager && card !== seat.dock);
   /** Rows of small cards have room for one label between them, so a badge that does not fit inside takes that place. */
-  let isCrowded = $derived(isSmall && !seat.isManager && card !== seat.dock);
+  let isCrowded = $derived(isSmall && isInRows);
   let isBadgeBelow = $derived(isCrowded && Boolean(badge) && !isBadgeInside);
   let stamp = $derived.by(() => {
     if (isBadgeBelow) return undefined;
@@ -114,7 +115,12 @@
   {/if}
 
   {#if stamp && detail.hasNodeNames}
-    <Stamp {stamp} width={card.width + 2} lineCount={isSmall || isOnlyManager ? 1 : 2} isAbove={isOnlyManager} />
+    <Stamp
+      {stamp}
+      width={card.width + 2}
+      lineCount={isSmall || isInRows || isOnlyManager ? 1 : 2}
+      isAbove={isOnlyManager}
+    />
   {/if}
 </article>
 

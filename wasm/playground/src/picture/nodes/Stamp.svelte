@@ -27,8 +27,8 @@
     return lines.length <= lineCount && lines.every(isShort);
   }
 
-  let { text, brief } = $derived(stamp);
-  let shown = $derived([text, brief].find(fits) ?? /^[✓✗★]/.exec(text)?.[0]);
+  let { text, summary, brief } = $derived(stamp);
+  let shown = $derived([text, summary ?? brief, brief].find(fits) ?? /^[✓✗★]/.exec(text)?.[0]);
 </script>
 
 {#if shown}

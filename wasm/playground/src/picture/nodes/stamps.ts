@@ -6,6 +6,8 @@ import { texts } from "../texts";
 export interface Stamp {
   kind: "struck" | "compared" | "winner" | "candidate" | "countdown" | "remark" | "trouble";
   text: string;
+  /** A shorter text that still gives the reason. */
+  summary?: string | undefined;
   /** What a card says if it has no room for the text. */
   brief: string;
   /** How much of a countdown is left, from 0 to 1. */
@@ -22,6 +24,12 @@ function mismatch(message: Message): string {
   const { code, args } = message;
   if (code === "placement.not_available") return args.state === "ready" ? args.availability : args.state;
   return "constraint" in args ? texts.demands(String(args.constraint)) : words(message.text, message);
+}
+
+/** Names the kind of a comparison whose words are often too long for a card. */
+function obstacleOf({ code, args }: Message): string | undefined {
+  if (code === "placement.short_of_memory") return `✗ ${texts.lacksMemory}`;
+  return "constraint" in args ? `✗ ${texts.failsConstraint}` : undefined;
 }
 
 /** Returns the shortest words for the rule by which a node has won or lost; null if its zone has lost as a whole. */
@@ -62,6 +70,7 @@ export function verdicts(why: Why, service: string, receivers: string[]): Map<st
     stamps.set(name, {
       kind: "struck",
       text: `✗ ${texts.ruledOut}: ${mismatch(failed)}`,
+      summary: obstacleOf(failed),
       brief: `✗ ${texts.ruledOut}`,
       turn: filters.indexOf(filter),
     });

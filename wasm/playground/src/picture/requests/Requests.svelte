@@ -135,6 +135,9 @@
     color: var(--faint);
     stroke-dasharray: 4 3;
   }
+  .answers {
+    stroke: color-mix(in srgb, currentColor 55%, var(--raised));
+  }
   .fails {
     stroke: var(--down);
     stroke-width: 2.5;

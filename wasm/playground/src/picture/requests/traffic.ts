@@ -12,8 +12,8 @@ const VERDICT_ROOM = 14;
 
 /** A shorter road gets fewer dots than it has requests, or they would run into one line. */
 const FULL_ROAD_LENGTH = 280;
-/** More lines to tasks would cover the marks. The dots still go all the way. */
-const FEED_COUNT_MAX = 24;
+/** Among more nodes, the lines to tasks that answer would cover the picture. The dots still go all the way. */
+const LINED_NODES_MAX = 10;
 
 /** Sums up how a client fares. */
 export function fortuneOf({ counts, ways }: Requests) {
@@ -167,7 +167,8 @@ export function trafficOf(drawing: Drawing, roads: Roads, requests: Requests, cl
     feeds.set(task, { task, paths: paths.add(road.feed), state, colour: livery.colour });
   }
 
-  const isCrowded = feeds.size > FEED_COUNT_MAX;
+  const isCrowded = roads.seats.size > LINED_NODES_MAX;
+  if (isCrowded) traffic.hops.clear();
   traffic.feeds = [...feeds.values()].filter(({ state }) => !isCrowded || state !== "answers");
   return traffic;
 }
