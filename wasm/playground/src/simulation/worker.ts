@@ -55,8 +55,8 @@ let lastRequests = "";
 let lastFiles = "";
 let lastImages: Images = new Map();
 let survey = NO_SURVEY;
-/** The last facts about the mechanism, and for which events and moments they hold. */
-let lastMechanism: { text: string; events: bigint; from: bigint; until: number } | null = null;
+/** The last facts about the mechanism, and for which state of the run and which moments they hold. */
+let lastMechanism: { text: string; state: string; from: bigint; until: number } | null = null;
 /** How far the run has been computed, and how far it should be. */
 let computedUntil = 0n;
 let limit = 0n;
@@ -98,11 +98,13 @@ function forgetFrame() {
 function mechanism(session: Console): string | null {
   if (!isWhole) return null;
 
-  const { eventCount: events, nowNs: now } = session;
-  if (lastMechanism?.events !== events || now < lastMechanism.from || now >= lastMechanism.until) {
+  // A typed line, such as a `curl`, changes the trace without an event.
+  const state = `${session.eventCount} ${session.fingerprint()}`;
+  const now = session.nowNs;
+  if (lastMechanism?.state !== state || now < lastMechanism.from || now >= lastMechanism.until) {
     const facts = session.mechanism();
     const text = `[${facts},${session.controlLoop()}]`;
-    lastMechanism = { text, events, from: now, until: (JSON.parse(facts) as Mechanism).changes_at_ns ?? Infinity };
+    lastMechanism = { text, state, from: now, until: (JSON.parse(facts) as Mechanism).changes_at_ns ?? Infinity };
   }
   return lastMechanism.text;
 }

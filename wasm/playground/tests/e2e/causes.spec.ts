@@ -1,7 +1,7 @@
 /** The pictures of an experiment show its cause, without any answer or sentence. */
 import { expect, test, type Locator, type Page } from "@playwright/test";
 import { readdirSync } from "node:fs";
-import { drop } from "./bring";
+import { drop, finish } from "./bring";
 import { choose, expectAccessible, misplaced, open, pause, seek, smallTexts, violations, watch } from "./page";
 
 watch(test);
@@ -144,6 +144,26 @@ test("a task that waits for its health check gets no requests, and then fails th
   await expect(picture(page, 1).locator(".stamp.trouble")).toHaveText("health check failed");
   await standAt(page, 55);
   await expect(picture(page, 1)).toContainText("rolled back");
+});
+
+test("each curl of a page is one dot, which goes to the task whose turn it is", async ({ page }) => {
+  const block = (lines: string) => "```sh\n" + lines + "\n```\n\nThen:\n\n";
+  const setup = "docker swarm init --advertise-addr eth1\ndocker service create --name web --replicas 2 -p 81:80 nginx";
+  await open(page);
+  await drop(page, { "day.md": `# Day\n\n${block(setup)}${block("curl -s 127.0.0.1:81").repeat(2)}` });
+
+  const run = () => page.getByRole("button", { name: "Run", exact: true }).first().click();
+  await run();
+  await finish(page);
+  await expect(page.locator(".traveller")).toHaveCount(0);
+
+  await run();
+  await expect(page.locator(".traveller")).toBeVisible();
+  const first = await page.locator(".has-answered").getAttribute("data-task");
+
+  await run();
+  await expect(page.locator(`.has-answered:not([data-task="${first}"])`)).toBeVisible();
+  await expect(page.locator(".traveller")).toHaveCount(1);
 });
 
 const zones = (count: number) => `

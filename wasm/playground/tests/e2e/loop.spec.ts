@@ -74,7 +74,7 @@ test("heartbeats travel and stop, and the leader's slots stay filled until it no
   await expect(hearts.first()).not.toHaveAttribute("transform", place ?? "");
   await type(page, "crash swarm-worker1");
   await line(page).blur();
-  await expect(page.locator(".heartbeat.silent")).toHaveText("silent");
+  await expect(page.locator(".heartbeat.silent text")).toHaveText("silent");
   await expect(hearts).toHaveCount(1);
   await expect(slots(page)).toHaveAccessibleName("4 reported as running");
   await expect(page.locator(".replicas")).toContainText("as last heard");

@@ -73,7 +73,7 @@ test("an update waits for a health check, or is paused", async ({ page }) => {
   const update = "docker service update -d --image nginx:1.27 --health-cmd true --health-interval 20s web-alb";
   await act(page, 10, update, 20);
   await expect(sheet(page)).toContainText(/Waits for the health check of web-alb\.\d/);
-  await expect(task(page, /starting new 1\.27$/)).toHaveCount(1);
+  await expect(task(page, /starting, awaits health check new 1\.27$/)).toHaveCount(1);
   await expect(task(page, /running old 1\.26$/)).toHaveCount(3);
   await act(page, 9, "docker service update -d --image nginx:typo web-alb", 30);
   await expect(sheet(page)).toContainText("Paused");
