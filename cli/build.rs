@@ -3,33 +3,38 @@
 //! The crate links to their directories, so that `cargo package` copies them.
 
 use std::fmt::Write as _;
-use std::io;
+use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
+
+use flate2::Compression;
+use flate2::write::GzEncoder;
+
+/// How the program holds a file.
+#[derive(Clone, Copy)]
+enum Form {
+    Text,
+    Bytes,
+    Gzip,
+}
 
 fn main() -> io::Result<()> {
     for name in ["scenarios", "lessons"] {
-        embed(name, name, "include_str", |file| {
+        embed(name, name, Form::Text, |file| {
             file.strip_suffix(".yaml")
                 .filter(|stem| !stem.contains('/'))
         })?;
     }
-    embed("earlier", "lessons", "include_str", |file| {
+    embed("earlier", "lessons", Form::Text, |file| {
         file.strip_prefix("earlier/")?.strip_suffix(".yaml")
     })?;
     for name in ["sample", "pages"] {
-        embed(name, name, "include_bytes", |file| Some(file))?;
+        embed(name, name, Form::Bytes, |file| Some(file))?;
     }
-    embed("page", "page", "include_bytes", |file| Some(file))
+    embed("page", "page", Form::Gzip, |file| Some(file))
 }
 
 /// Writes `NAME.rs`: a sorted list of the files in a folder for which `key_of` returns a key.
-/// Each entry reads its file with `include_macro`.
-fn embed(
-    name: &str,
-    folder: &str,
-    include_macro: &str,
-    key_of: fn(&str) -> Option<&str>,
-) -> io::Result<()> {
+fn embed(name: &str, folder: &str, form: Form, key_of: fn(&str) -> Option<&str>) -> io::Result<()> {
     let mut directory = cargo_path("CARGO_MANIFEST_DIR").join(folder);
     // On Windows, git checks out a link as a file that contains its target.
     if directory.is_file() {
@@ -47,11 +52,30 @@ fn embed(
 
     let mut list = "&[\n".to_owned();
     for (key, path) in entries {
+        let (include_macro, path) = match form {
+            Form::Text => ("include_str", path),
+            Form::Bytes => ("include_bytes", path),
+            Form::Gzip => (
+                "include_bytes",
+                compress(&path, &format!("{name}/{key}.gz"))?,
+            ),
+        };
         let path = path.to_string_lossy();
         let _ = writeln!(list, "({key:?}, {include_macro}!({path:?})),");
     }
     list.push(']');
     std::fs::write(cargo_path("OUT_DIR").join(name).with_extension("rs"), list)
+}
+
+/// Writes a compressed copy of a file into the build's folder, and returns its path.
+fn compress(source: &Path, name: &str) -> io::Result<PathBuf> {
+    let mut gzip = GzEncoder::new(Vec::new(), Compression::default());
+    gzip.write_all(&std::fs::read(source)?)?;
+
+    let target = cargo_path("OUT_DIR").join(name);
+    std::fs::create_dir_all(target.parent().expect("the build has a folder"))?;
+    std::fs::write(&target, gzip.finish()?)?;
+    Ok(target)
 }
 
 fn cargo_path(variable: &str) -> PathBuf {

@@ -1,10 +1,13 @@
 //! Tests the release files: packs a development build, then unpacks and runs each file outside the
 //! checkout. The recipes that need other machines are only linted.
 
+use std::io::{BufRead as _, BufReader, Read as _, Write as _};
+use std::net::TcpStream;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 
 use anyhow::Context as _;
+use flate2::read::GzDecoder;
 
 use super::{
     CHECKSUMS, built_page, copy, copy_single_file, native, npm, pack_page, write_checksums,
@@ -40,6 +43,7 @@ pub fn check(build: &TestBuild) -> anyhow::Result<String> {
 
     let page = unpack(&pack_page(out)?, &outside.join("page"))?;
     check_embedded_page(&installed, &page, &outside.join("exported"))?;
+    check_served_page(&installed, &page)?;
     check_single_file(&installed, &copy_single_file(out)?, outside)?;
 
     use_npm_package(&npm::pack(out)?, &outside.join("npm"))?;
@@ -82,6 +86,54 @@ fn check_embedded_page(program: &Path, page: &Path, exported: &Path) -> anyhow::
     let options = ["-r", "--exclude=LICENSE-*"];
     process::run(Command::new("diff").args(options).args([page, exported]))?;
     Ok(())
+}
+
+/// Checks that the program serves the index of `page`, compressed only for a client that asks.
+fn check_served_page(program: &Path, page: &Path) -> anyhow::Result<()> {
+    let mut server = Command::new(program)
+        .args(["playground", "--port", "0"])
+        .stdout(Stdio::piped())
+        .spawn()?;
+    let mut url = String::new();
+    BufReader::new(server.stdout.take().context("no output")?).read_line(&mut url)?;
+
+    let address = url.split('/').nth(2).unwrap_or_default();
+    let answers = ["identity", "gzip, br"].map(|encodings| get_index(address, encodings));
+    server.kill()?;
+    server.wait()?;
+
+    let index = std::fs::read(page.join("index.html"))?;
+    let [plain, compressed] = answers;
+    let (head, body) = plain?;
+    anyhow::ensure!(
+        !head.contains("content-encoding") && body == index,
+        "the plain index differs:\n{head}"
+    );
+
+    let (head, body) = compressed?;
+    let mut unpacked = Vec::new();
+    GzDecoder::new(&body[..]).read_to_end(&mut unpacked)?;
+    anyhow::ensure!(
+        head.contains("content-encoding: gzip") && unpacked == index,
+        "the compressed index differs:\n{head}"
+    );
+    Ok(())
+}
+
+/// Returns the head and the body of a server's answer for `/`.
+fn get_index(address: &str, encodings: &str) -> anyhow::Result<(String, Vec<u8>)> {
+    let mut stream = TcpStream::connect(address)?;
+    let request = format!("GET / HTTP/1.0\r\nAccept-Encoding: {encodings}\r\n\r\n");
+    stream.write_all(request.as_bytes())?;
+
+    let mut answer = BufReader::new(stream);
+    let mut head = String::new();
+    while !head.ends_with("\r\n\r\n") {
+        anyhow::ensure!(answer.read_line(&mut head)? > 0, "no body:\n{head}");
+    }
+    let mut body = Vec::new();
+    answer.read_to_end(&mut body)?;
+    Ok((head, body))
 }
 
 /// Checks that the program exports the released single file, and can put a scenario into it.

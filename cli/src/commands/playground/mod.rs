@@ -1,27 +1,26 @@
 //! `swarmlab playground`: serves the static page, or writes it to a directory or to one file.
 
+mod page_files;
 mod single_file;
 mod start;
 
-use std::borrow::Cow;
 use std::io::{self, Write as _};
 use std::net::SocketAddr;
-use std::path::{Component, Path};
+use std::path::Path;
 
 use axum::Router;
 use axum::body::Bytes;
 use axum::extract::Request;
-use axum::http::{StatusCode, Uri, header};
+use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use axum::routing::get;
 
+use self::page_files::{PageFile, accepts_gzip};
 use self::start::Start;
 use crate::args::{Color, Listen, Playground};
 use crate::exit_code::ExitCode;
 use crate::{files, guard, output};
 
-/// The files of the page, if it was built before the program.
-const BUILT_IN: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/page.rs"));
 const INDEX: &str = "index.html";
 
 const NOT_BUILT_IN: &str = "\
@@ -32,7 +31,7 @@ this program was compiled without the page. Do one of these:
 
 pub(crate) fn run(arguments: &Playground, color: Color) -> io::Result<ExitCode> {
     let from = arguments.from.clone();
-    if read(from.as_deref(), INDEX).is_none() {
+    if PageFile::find(from.as_deref(), INDEX).is_none() {
         return Err(io::Error::other(match from {
             Some(from) => format!(
                 "{}: no {INDEX} there; name the directory of an unpacked page archive",
@@ -71,7 +70,7 @@ pub(crate) fn run(arguments: &Playground, color: Color) -> io::Result<ExitCode> 
             ));
         }
         Some(directory) => {
-            export(directory).map_err(|error| files::explained(directory, &error))?;
+            page_files::export(directory).map_err(|error| files::explained(directory, &error))?;
         }
         None => {
             let runtime = tokio::runtime::Builder::new_current_thread()
@@ -83,20 +82,6 @@ pub(crate) fn run(arguments: &Playground, color: Color) -> io::Result<ExitCode> 
     Ok(ExitCode::Ok)
 }
 
-fn export(directory: &Path) -> io::Result<()> {
-    std::fs::create_dir_all(directory)?;
-    if directory.read_dir()?.next().is_some() {
-        return Err(io::Error::other("not empty; name a new directory"));
-    }
-
-    for (name, content) in BUILT_IN {
-        let path = directory.join(name);
-        std::fs::create_dir_all(path.parent().unwrap_or(directory))?;
-        std::fs::write(path, content)?;
-    }
-    Ok(())
-}
-
 /// Serves the files of the page, or only its packed file if there is a document to start with.
 async fn serve(arguments: &Playground, start: Option<&Start>) -> io::Result<()> {
     let from = arguments.from.clone();
@@ -105,7 +90,7 @@ async fn serve(arguments: &Playground, start: Option<&Start>) -> io::Result<()> 
         let listen = arguments.listen.clone();
         get(move |request: Request| async move { respond_with_start(html, &request, &listen) })
     } else {
-        get(move |uri: Uri| async move { respond(from.as_deref(), uri.path()) })
+        get(move |request: Request| async move { respond(from.as_deref(), &request) })
     };
 
     let address = SocketAddr::new(arguments.listen.address, arguments.port);
@@ -144,12 +129,12 @@ fn not_found() -> Response {
     (StatusCode::NOT_FOUND, "not found\n").into_response()
 }
 
-fn respond(from: Option<&Path>, path: &str) -> Response {
-    let name = match path.trim_start_matches('/') {
+fn respond(from: Option<&Path>, request: &Request) -> Response {
+    let name = match request.uri().path().trim_start_matches('/') {
         "" => INDEX,
         name => name,
     };
-    let Some(content) = read(from, name) else {
+    let Some(file) = PageFile::find(from, name) else {
         return not_found();
     };
 
@@ -162,23 +147,18 @@ fn respond(from: Option<&Path>, path: &str) -> Response {
     let headers = [
         (header::CONTENT_TYPE, content_type(name)),
         (header::CACHE_CONTROL, cache),
+        (header::VARY, "accept-encoding"),
     ];
-    (headers, content).into_response()
-}
 
-/// A file of the page in `from`, or of the built-in one.
-fn read(from: Option<&Path>, name: &str) -> Option<Cow<'static, [u8]>> {
-    let Some(from) = from else {
-        let (_, content) = BUILT_IN.iter().find(|(file_name, _)| *file_name == name)?;
-        return Some(Cow::Borrowed(content));
-    };
-
-    // A name with `..` or a root would lead out of the directory.
-    let mut parts = Path::new(name).components();
-    if !parts.all(|part| matches!(part, Component::Normal(_))) {
-        return None;
+    if let PageFile::Gzip(compressed) = file
+        && accepts_gzip(request.headers())
+    {
+        return (headers, [(header::CONTENT_ENCODING, "gzip")], compressed).into_response();
     }
-    std::fs::read(from.join(name)).ok().map(Cow::Owned)
+    match file.into_plain() {
+        Ok(content) => (headers, content).into_response(),
+        Err(error) => (StatusCode::INTERNAL_SERVER_ERROR, error.to_string()).into_response(),
+    }
 }
 
 /// The types that browsers insist on for the kinds of file in the page.

@@ -5,6 +5,7 @@
 use std::io::{self, Write as _};
 use std::path::Path;
 
+use super::page_files::PageFile;
 use super::start::{Start, StartDocument};
 use crate::args::Color;
 use crate::files::{self, Readers};
@@ -19,7 +20,8 @@ const START_BYTES_MAX: usize = 3_000_000;
 
 /// Returns the packed file of the page in `from`, or of the built-in page.
 pub(super) fn html(from: Option<&Path>, start: Option<&Start>) -> io::Result<String> {
-    let packed = super::read(from, PACKED_FILE).ok_or_else(other_version_error)?;
+    let packed = PageFile::find(from, PACKED_FILE).ok_or_else(other_version_error)?;
+    let packed = packed.into_plain()?;
     let packed = String::from_utf8_lossy(&packed);
     match start {
         Some(start) => with_start(&packed, &start.document),
