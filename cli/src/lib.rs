@@ -59,7 +59,7 @@ use output::complain;
 #[cfg(feature = "schema")]
 #[doc(hidden)]
 pub fn command() -> clap::Command {
-    <Arguments as clap::CommandFactory>::command()
+    args::program()
 }
 
 /// Runs the program and returns its exit code. The first argument is the name of the program.

@@ -6,6 +6,7 @@ use clap::builder::{ArgPredicate, PossibleValue, PossibleValuesParser, TypedValu
 use clap::{Args, ValueEnum};
 use swarmlab_core::explore::fault::FailureKind;
 
+use super::sections::OUTPUT;
 use super::{Overrides, Parts, ReportFile, ReportFormat, duration, report_file};
 
 pub(super) const HELP: &str = "\
@@ -23,27 +24,14 @@ tried. --ties, the key `ties` and --seeds fix the draws instead, and get no rand
 Examples:
   swarmlab check docker-compose.yml
       what becomes of each service, on a generated cluster; a folder gives all its stacks
-  swarmlab check scenario.yaml
   swarmlab check --kind crash --lasting 10m scenario.yaml
       nodes that stay down for 10 minutes
-  swarmlab check --kind zone cluster.yaml
-      all nodes with the same label, such as zone=a, lose power at once
-  swarmlab check --depth 3 scenario.yaml
-      the shortest sequence of operations that breaks something
   swarmlab check --depth 2 --faults 1 scenario.yaml
-      a node that dies during an update or a drain
-  swarmlab check --faults 2 scenario.yaml
-      failures that only matter in pairs
-  swarmlab check --faults 0 scenario.yaml
-      no failures: do the expectations hold for every placement?
-  swarmlab check --random-runs 20000 scenario.yaml
-      look for failures that need rare timings
+      two operations in a row, and a node that dies during an update or a drain
   swarmlab check --only-expected --keep broken scenario.yaml
       for CI; replay the failing cases with `swarmlab run broken/*.yaml`
   swarmlab check --from-docker --accepted accepted.yml --fail-on high
       for a weekly job; `--write-accepted REASON` adds today's findings to the file
-  swarmlab check --faults 2 --runs 100000 --resume runs.jsonl cluster.yaml
-      after Ctrl-C or a crash, the same command continues
 
 Exit codes:
   0  nothing broke in any run
@@ -51,7 +39,6 @@ Exit codes:
   2  invalid arguments or an unreadable file";
 
 const SEARCH: &str = "What to try";
-const REPORT: &str = "Report";
 
 #[derive(Debug, Args)]
 pub(crate) struct Check {
@@ -68,8 +55,8 @@ pub(crate) struct Check {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=8))]
     #[arg(conflicts_with = "moments", help_heading = SEARCH)]
     pub(crate) depth: Option<u8>,
-    /// Maximum number of failures in a run: at once, or a pair in a row. With --depth, the default
-    /// is 0
+    /// Maximum number of failures in a run: at once, or a pair in a row. 0 tries only the
+    /// placements, and is the default with --depth
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u8).range(..=3))]
     #[arg(default_value_if("depth", ArgPredicate::IsPresent, "0"), help_heading = SEARCH)]
     pub(crate) faults: u8,
@@ -98,25 +85,25 @@ pub(crate) struct Check {
     #[arg(long, help_heading = SEARCH)]
     pub(crate) only_expected: bool,
     /// Write a scenario for each broken requirement into this directory
-    #[arg(long, value_name = "DIRECTORY", help_heading = REPORT)]
+    #[arg(long, value_name = "DIRECTORY", help_heading = OUTPUT)]
     pub(crate) keep: Option<PathBuf>,
     /// Let --keep replace files that are not scenarios
-    #[arg(long, requires = "keep", help_heading = REPORT)]
+    #[arg(long, requires = "keep", help_heading = OUTPUT)]
     pub(crate) force: bool,
     /// Output format
-    #[arg(long, default_value = "text", value_parser = format(), help_heading = REPORT)]
+    #[arg(long, default_value = "text", value_parser = format())]
     pub(crate) format: CheckFormat,
     /// Also write the result to a file: .html, .md, .xml (JUnit), .json or .txt
-    #[arg(long, value_name = "FILE", value_parser = report_file, help_heading = REPORT)]
+    #[arg(long, value_name = "FILE", value_parser = report_file)]
     pub(crate) report: Vec<ReportFile>,
     /// Print a shorter report, without what to do
-    #[arg(long, short, help_heading = REPORT)]
+    #[arg(long, short)]
     pub(crate) quiet: bool,
-    #[command(flatten, next_help_heading = REPORT)]
+    #[command(flatten)]
     pub(crate) detail: super::Detail,
-    #[command(flatten, next_help_heading = "Gating")]
+    #[command(flatten)]
     pub(crate) gate: super::Gate,
-    #[command(flatten, next_help_heading = "Many runs")]
+    #[command(flatten)]
     pub(crate) parts: Parts,
 }
 

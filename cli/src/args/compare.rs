@@ -15,8 +15,6 @@ Examples:
       two versions of a stack, both under the name of the first
   swarmlab compare scenario.yaml --set engine=29
       the scenario as it is and on Docker 29; --engine and --nodes apply to both runs
-  swarmlab compare scenario.yaml --seed 2
-      the scenario with its own seed and with seed 2
   swarmlab compare scenario.yaml --ties seeded --seed 1 --seed 2
       two placements that SwarmKit could have chosen
   swarmlab compare scenario.yaml
@@ -31,6 +29,8 @@ Exit codes (like diff):
      or a limit has stopped a run
   2  invalid arguments or an unreadable file";
 
+const RUNS: &str = "What differs between the runs";
+
 #[derive(Debug, Args)]
 pub(crate) struct Compare {
     /// Scenario, stack file or folder of stack files; - is standard input
@@ -42,16 +42,16 @@ pub(crate) struct Compare {
     #[command(flatten)]
     pub(crate) stacks: StackOptions,
     /// Override the random seed; repeat it to set each run
-    #[arg(long, value_name = "N")]
+    #[arg(long, value_name = "N", help_heading = RUNS)]
     pub(crate) seed: Vec<u64>,
     /// How to decide where SwarmKit chooses at random; repeat it to set each run
-    #[arg(long, value_enum, value_name = "RULE")]
+    #[arg(long, value_enum, value_name = "RULE", help_heading = RUNS)]
     pub(crate) ties: Vec<Ties>,
     /// Override the end of the run, such as 90s; repeat it to set each run
-    #[arg(long, value_name = "TIME", value_parser = moment)]
+    #[arg(long, value_name = "TIME", value_parser = moment, help_heading = RUNS)]
     pub(crate) until: Vec<SimTime>,
     /// Override a variable or a key in the second run, such as cluster.workers=4
-    #[arg(long, value_name = "NAME=VALUE")]
+    #[arg(long, value_name = "NAME=VALUE", help_heading = RUNS)]
     pub(crate) set: Vec<Setting>,
     /// Output format
     #[arg(long, value_enum, default_value_t = ExplainFormat::Text)]

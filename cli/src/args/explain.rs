@@ -9,14 +9,13 @@ pub(super) const HELP: &str = "\
 Examples:
   swarmlab explain scenario.yaml web              where its tasks are, and which event made it so
   swarmlab explain scenario.yaml worker1          what runs there, and why nothing else does
-  swarmlab explain scenario.yaml web.3
-  swarmlab explain --at 30s scenario.yaml web.3
-  swarmlab explain scenario.yaml web.worker1      the task of a global service on worker1
-  swarmlab explain scenario.yaml x7q2             by the beginning of an id, for old tasks
-  swarmlab explain scenario.yaml service:db       or node:db, if a name has several meanings
+  swarmlab explain --at 30s scenario.yaml web.3   why that task was pending or placed then
   swarmlab explain docker-compose.yml db          a service of a stack, on a generated cluster
   swarmlab explain . db --if 'crash node-of:db.1'
-      the stacks of this folder, in the run that `swarmlab run` shows for the same question";
+      the stacks of this folder, in the run that `swarmlab run` shows for the same question
+
+NAME can also be web.worker1 for a task of a global service, or the beginning of an old task's ID. \
+Write service:db or node:db if a name has several meanings.";
 
 const FILES_HELP: &str = "Scenario, example, stack files or folders of them; - is standard input. \
                           The last word is the NAME to explain: a service, a node, a task such as \

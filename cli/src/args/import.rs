@@ -25,25 +25,27 @@ To import files instead, run these commands on a manager:
 Then:
   swarmlab import *.json -o cluster.yaml";
 
+const WRITTEN: &str = "The written scenario";
+
 #[derive(Debug, Args)]
 pub(crate) struct Import {
     /// Files with docker inspect output of any kind; default: standard input
     #[arg(value_name = "FILE", conflicts_with = "from_docker")]
     pub(crate) files: Vec<PathBuf>,
-    #[command(flatten)]
+    #[command(flatten, next_help_heading = "Source")]
     pub(crate) engine: super::Engine,
     /// Output file; default: standard output
-    #[arg(long, short, value_name = "FILE")]
+    #[arg(long, short, value_name = "FILE", help_heading = WRITTEN)]
     pub(crate) output: Option<PathBuf>,
     /// Let --output replace a file that is not a scenario
-    #[arg(long, requires = "output")]
+    #[arg(long, requires = "output", help_heading = WRITTEN)]
     pub(crate) force: bool,
     /// Replace names, addresses and values consistently, to share the file
-    #[arg(long)]
+    #[arg(long, help_heading = WRITTEN)]
     pub(crate) redact: bool,
-    #[command(flatten)]
+    #[command(flatten, next_help_heading = WRITTEN)]
     pub(crate) images: Images,
     /// Title of the scenario
-    #[arg(long, value_name = "TEXT")]
+    #[arg(long, value_name = "TEXT", help_heading = WRITTEN)]
     pub(crate) title: Option<String>,
 }

@@ -23,6 +23,7 @@ mod plan;
 mod playground;
 mod run;
 mod schema;
+mod sections;
 mod serve;
 mod shell;
 mod size;
@@ -58,6 +59,7 @@ pub(crate) use plan::Plan;
 pub(crate) use playground::Playground;
 pub(crate) use run::{Format, Live, Picture, Run, RunOutputMode, Show};
 pub(crate) use schema::{Schema, SchemaOf};
+use sections::GENERAL;
 pub(crate) use serve::Serve;
 pub(crate) use shell::Shell;
 pub(crate) use size::Size;
@@ -70,19 +72,19 @@ pub(crate) struct Arguments {
     #[command(subcommand)]
     pub(crate) command: Command,
     /// When to use colours
-    #[arg(long, global = true, value_enum, default_value_t = Color::Auto, value_name = "WHEN", display_order = 900)]
+    #[arg(long, global = true, value_enum, default_value_t = Color::Auto, value_name = "WHEN", display_order = 900, help_heading = GENERAL)]
     pub(crate) color: Color,
     /// Let scenarios and stack files read this file or folder, too
-    #[arg(long, global = true, value_name = "PATH", display_order = 900)]
+    #[arg(long, global = true, value_name = "PATH", display_order = 900, help_heading = GENERAL)]
     pub(crate) allow_read: Vec<PathBuf>,
     /// Show passwords and the values of variables
-    #[arg(long, global = true, display_order = 900)]
+    #[arg(long, global = true, display_order = 900, help_heading = GENERAL)]
     pub(crate) show_values: bool,
 }
 
 /// The program as clap parses and describes it.
 pub(crate) fn program() -> clap::Command {
-    overview::grouped(Arguments::command())
+    overview::grouped(sections::arranged(Arguments::command()))
 }
 
 const ABOUT: &str = "Simulate a Docker Swarm cluster and see what a change or a failure does to it";

@@ -14,18 +14,15 @@ is a stack of its own.
 Examples:
   swarmlab plan stack.yml --name shop --against cluster.yaml
       `swarmlab import` writes cluster.yaml
-  swarmlab plan -c base.yml -c live.yml shop --against cluster.yaml
-      the arguments of `docker stack deploy`
-  swarmlab plan -c stack.yml shop --from-docker --fail-on high
-      asks the real cluster; also fails for lost data and for an outage of a minute
+  swarmlab plan -c base.yml -c live.yml shop --from-docker --fail-on high
+      the arguments of `docker stack deploy`, for the real cluster; also fails for lost data and
+      for an outage of a minute
   swarmlab plan stack.yml --nodes 3+4
       external objects, labels and names of nodes are assumed to exist
   swarmlab plan stack.yml --against cluster.yaml --format markdown
       for a comment on a pull request; also html, junit and github
   swarmlab plan stack.yml --against cluster.yaml --format json | jq '.risks[] | select(.is_new)'
       the format is described by `swarmlab schema plan`
-  swarmlab plan stack.yml --against cluster.yaml --save rehearsal.yaml
-      the cluster with the stack as a scenario, for run and compare
 
 Exit codes:
   0  the deployment would succeed

@@ -2,23 +2,24 @@
 
 use std::path::PathBuf;
 
-use clap::{Arg, Args, ValueEnum};
+use clap::{Args, ValueEnum};
 use swarmlab_core::experiment::{Experiment, MeasuredTopic};
 use swarmlab_core::explore::sweep::Variation;
 use swarmlab_core::time::SimTime;
 
+use super::sections::OUTPUT;
 use super::{Overrides, ReportFile, ReportFormat, moment, report_file};
 
 pub(super) const HELP: &str = "\
-What-if questions:
-  swarmlab run --if 'docker service scale web=5' --if '@worker1 docker swarm leave'
-      two questions about 3 replicas of web, on manager1, worker1 and worker2
-  swarmlab run --nodes 3+2 --if 'crash node.role==manager; tick 2m; recover node.role==manager'
-      all managers lose power, and are back two minutes later
+Examples:
+  swarmlab run --if 'crash worker1; tick 30s; docker node ls; curl -s worker2'
+      a question about 3 replicas of web; commands at its end show what they print
   swarmlab run docker-compose.yml --if 'crash node-of:db.1'
       the node of your database dies
-  swarmlab run --if 'crash worker1; tick 30s; docker node ls; curl -s worker2'
-      end a line with commands to see what they print
+  swarmlab run scenario.yaml
+      the timeline of a scenario; a Markdown page is played likewise
+  swarmlab run --vary managers=3,4,5 --measure quorum scenario.yaml
+      three variants side by side: is the quorum kept?
 
 A line for --if has these parts, separated by `;`:
   docker ...           any docker command, typed at a manager
@@ -54,36 +55,10 @@ Changes for --set (in all variants) and --vary (side by side):
   engine=29  all-engines=29 (also for the nodes that state a version)
   crash=NODES  drain=NODES  update=SERVICE  'run=docker ...'  and any other event
       then @30s, @30s..2m or @update. reboot=NODES and add-worker=NODE take a time too;
-      this reboot lasts a minute
+      this reboot lasts a minute";
 
-Examples:
-  swarmlab run scenario.yaml
-  swarmlab run --quiet scenarios/*.yaml
-      print failures only
-  swarmlab run tutorial.md
-      play the commands of a Markdown page
-  swarmlab run --repair --write-marked exact.md tutorial.md
-      the same, and write a copy of the page that needs no guessing
-  swarmlab run --seed 7 --ties realistic scenario.yaml
-      a different placement that SwarmKit could also have chosen
-  swarmlab run --until 25s --show raft scenario.yaml
-      the Raft state of each manager at 25 s
-  swarmlab run --picture 30s=drain.svg scenario.yaml
-      the nodes and their tasks at 30 s
-  swarmlab run --vary managers=3,4,5 scenario.yaml
-      the three outcomes side by side
-  swarmlab run --measure quorum,tasks:web --vary crash=leader scenario.yaml
-      is the quorum kept, and how many tasks does web have in the end?
-  swarmlab run --set update=web --vary crash=worker2@update cluster.yaml
-      an update, with and without a node that dies during it
-  swarmlab run docker-compose.yml --vary crash=worker1
-      a stack on a generated cluster, with and without the loss of a node
-  swarmlab run --replay '5 managers' what-if-two-managers-fail
-      the timeline of one variant of an example
-  swarmlab run --what-if scenario.yaml
-      would a health check or start-first have prevented failed requests?
-  swarmlab run --format jsonl scenario.yaml | grep '\"kind\":\"fault\"'
-      stream events as JSON lines";
+const WHAT_IF: &str = "What if";
+const PAGES: &str = "Markdown pages";
 
 const FILES_HELP: &str = "Scenario files, Markdown pages or names of examples; or stack files and \
                           folders of them. - is standard input";
@@ -94,27 +69,24 @@ const NODES_HELP: &str = "Number of managers and workers, such as 3+2; default: 
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 #[command(mut_arg("files", |it| it.help(FILES_HELP).required_unless_present_any(["lines", "vary"])))]
 #[command(mut_arg("nodes", |it| it.help(NODES_HELP)))]
-#[command(mut_args(under_heading))]
+#[command(mut_arg("set", |it| it.help_heading(WHAT_IF)))]
 pub(crate) struct Run {
     /// Compare what happens with and without a line of events and commands; can be repeated
-    #[arg(long = "if", value_name = "LINE", conflicts_with = "what_if")]
+    #[arg(long = "if", value_name = "LINE", conflicts_with = "what_if", help_heading = WHAT_IF)]
     pub(crate) lines: Vec<String>,
     /// Compare the values side by side, or a single value with the unchanged scenario
-    #[arg(long, value_name = "NAME=VALUES", conflicts_with = "what_if")]
+    #[arg(long, value_name = "NAME=VALUES", conflicts_with = "what_if", help_heading = WHAT_IF)]
     pub(crate) vary: Vec<Variation>,
     /// Answer with these topics, such as quorum,requests,tasks:web; can be repeated
-    #[arg(long, value_name = "TOPICS", value_delimiter = ',')]
+    #[arg(long, value_name = "TOPICS", value_delimiter = ',', help_heading = WHAT_IF)]
     pub(crate) measure: Vec<MeasuredTopic>,
     /// Play each variant with this many more seeds, for the odds [default: up to 100]
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(..=i64::from(Experiment::SEED_COUNT_MAX)))]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(..=i64::from(Experiment::SEED_COUNT_MAX)), help_heading = WHAT_IF)]
     pub(crate) seeds: Option<u16>,
     /// Print the timeline of one variant: its own run, or that with one of the further seeds. If
     /// the report has one variant, the seed is enough
-    #[arg(long, value_name = "VARIANT[#SEED]", allow_hyphen_values = true)]
+    #[arg(long, value_name = "VARIANT[#SEED]", allow_hyphen_values = true, help_heading = WHAT_IF)]
     pub(crate) replay: Option<String>,
-    /// Rerun with other service settings and show how many requests would fail
-    #[arg(long)]
-    pub(crate) what_if: bool,
     #[command(flatten)]
     pub(crate) inputs: super::Inputs,
     #[command(flatten)]
@@ -139,16 +111,19 @@ pub(crate) struct Run {
     pub(crate) strict: bool,
     /// For a page: add the steps that it leaves out, choose values for its placeholders, and name
     /// each
-    #[arg(long)]
+    #[arg(long, help_heading = PAGES)]
     pub(crate) repair: bool,
     /// For a page: write a copy in which marks state all that was inferred or repaired
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", help_heading = PAGES)]
     pub(crate) write_marked: Option<PathBuf>,
+    /// Rerun with a health check or other update settings, and show how many requests would fail
+    #[arg(long, help_heading = "Updates")]
+    pub(crate) what_if: bool,
     /// Also show this detail of the run
-    #[arg(long, value_enum, value_name = "WHAT")]
+    #[arg(long, value_enum, value_name = "WHAT", help_heading = OUTPUT)]
     pub(crate) show: Vec<Show>,
     /// Draw the cluster at a moment as an SVG file
-    #[arg(long, value_name = "TIME=FILE", value_parser = picture)]
+    #[arg(long, value_name = "TIME=FILE", value_parser = picture, help_heading = OUTPUT)]
     pub(crate) picture: Vec<Picture>,
     #[command(flatten)]
     pub(crate) limits: super::Limits,
@@ -163,22 +138,6 @@ impl Run {
         }
         variations
     }
-}
-
-/// Puts an option into its group of the help. Other commands share many of them, without headings.
-fn under_heading(option: Arg) -> Arg {
-    let heading = match option.get_long() {
-        Some("if" | "vary" | "set" | "measure" | "seeds" | "replay" | "what-if") => "What if",
-        Some(
-            "nodes" | "engine" | "compose-file" | "name" | "against" | "from-docker" | "context"
-            | "host",
-        ) => "Cluster and stacks",
-        Some("seed" | "ties" | "until" | "strict" | "budget") => "Run",
-        Some("format" | "report" | "quiet" | "all" | "show" | "picture") => "Output",
-        Some("repair" | "write-marked") => "Markdown pages",
-        _ => return option,
-    };
-    option.help_heading(heading)
 }
 
 /// A picture of the cluster: when, and the file to write.

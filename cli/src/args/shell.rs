@@ -8,12 +8,10 @@ use super::Swarm;
 pub(super) const HELP: &str = "\
 Examples:
   swarmlab shell
-  swarmlab shell --nodes 1+5
   swarmlab shell --machines 3             no swarm yet: begin with `docker swarm init`
   swarmlab shell scenario.yaml            stops before the first step; `run until quiet` plays them
   swarmlab shell docker-compose.yml       begins with that stack running
-  swarmlab shell < lines.txt              run commands from a file
-  swarmlab shell --strict < lines.txt     stop at the first command that fails
+  swarmlab shell --strict < lines.txt     run the commands of a file, up to the first that fails
 
 On a terminal the clock runs; `pause`, `resume` and `speed 10` control it.
 Commands read files from the current directory: `docker stack deploy -c shop.yml shop`.

@@ -2,9 +2,7 @@
 
 use std::io::{self, Write as _};
 
-use clap::CommandFactory as _;
-
-use crate::args::{Arguments, Man};
+use crate::args::{self, Man};
 use crate::exit_code::ExitCode;
 use crate::files;
 use crate::output::complain;
@@ -22,7 +20,7 @@ fn complain_of_unknown_command(name: &str, command: &clap::Command) {
 
 /// Prints the manual page of the program or of one command, or writes all pages to `--out-dir`.
 pub(crate) fn run(arguments: &Man) -> io::Result<ExitCode> {
-    let mut command = Arguments::command();
+    let mut command = args::program();
     if let Some(directory) = &arguments.out_dir {
         std::fs::create_dir_all(directory)
             .and_then(|()| clap_mangen::generate_to(command, directory))

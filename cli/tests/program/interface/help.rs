@@ -55,6 +55,23 @@ fn helps() {
 }
 
 #[test]
+fn each_help_ends_its_options_with_the_general_ones_and_has_few_examples() {
+    for command in COMMANDS {
+        let (help, _, _) = run(&[command, "--help"], "");
+        let (_, general) = help.split_once("\nGeneral:\n").expect(command);
+        let is_option = |line: &&str| line.starts_with("  -") || line.starts_with("      --");
+        let options: Vec<&str> = general.lines().filter(is_option).collect();
+        assert!(
+            options.len() <= 5 && options.last() == Some(&"  -h, --help"),
+            "{command}: {options:?}"
+        );
+
+        let example_count = help.matches(&format!("\n  swarmlab {command}")).count();
+        assert!(example_count <= 5, "{command}: {example_count} examples");
+    }
+}
+
+#[test]
 fn mistakes_in_arguments() {
     let mut all = String::new();
     for arguments in [
