@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use super::known::RULES;
+use super::recordings::CHANCE;
 use super::summary::{differing_runs, random_steps, summary};
 use super::{Report, Source, native, run};
 
@@ -80,9 +81,9 @@ fn is_page_current(report: &Report) -> bool {
 
 /// Whether a line disagrees that the page does not list, or, with `--strict`, cannot be compared.
 fn fails(report: &Report, arguments: &Arguments) -> bool {
-    // The page lists the project's random runs that differ, so `--check` notices any other.
+    // The page lists the project's runs that differ, so `--check` notices any other.
     let listed_disagreements = if arguments.data.is_none() {
-        report.counts("random").disagree
+        report.counts("random").disagree + report.counts(CHANCE).disagree
     } else {
         0
     };

@@ -46,6 +46,11 @@ impl Source {
         Ok(recordings)
     }
 
+    /// The recordings whose outcome chance decides. They disagree with a free run of the model.
+    pub fn chance_recordings(&self) -> anyhow::Result<Vec<Recording>> {
+        Self::read(&self.directory.join("chance"), "recordings")
+    }
+
     /// Reads a JSON Lines file, compressed or not. Empty if the file does not exist.
     fn read<T: DeserializeOwned>(directory: &Path, name: &str) -> anyhow::Result<Vec<T>> {
         let plain = directory.join(format!("{name}.jsonl"));

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use super::Report;
 use super::random::{DOCKER_29, SEEN, SETS, StepFigures, UNSEEN, WRITTEN};
+use super::recordings::CHANCE;
 use super::table::VerdictCounts;
 
 /// What the table of verdicts does not tell.
@@ -55,7 +56,7 @@ const EVIDENCE: [(&str, &[&str]); 15] = [
             "orchestration",
         ],
     ),
-    ("whole runs, with recorded choices", &["recordings"]),
+    ("whole runs", &["recordings", CHANCE]),
     ("deployments", &["deployments"]),
     ("mesh runs", &["mesh"]),
     ("reported downtimes, within 2 s", &["downtime"]),
@@ -116,16 +117,15 @@ pub fn summary(report: &Report) -> String {
          \n\
          Each is played twice. The first time, the model is told what chance decided in the \
          real run, such as which of two equal nodes got a\n\
-         task. The table has that result. Of the {commands} commands, {unsettled} ran while a \
+         task. Of the {commands} commands, {unsettled} ran while a \
          task was changing its state, so only their\n\
          exit code is compared.\n\
          \n\
-         The second time, the model decides for itself. That is possible for {free} of the \
-         {runs} runs, and {agreeing} of those agree,\n\
-         without a known difference, in all that does not depend on chance. In {identical}, \
-         each task, service and node also goes through the\n\
-         same states at the same times. Four more runs are in none of these figures. They \
-         disagree when the model decides for itself.\n\
+         The second time, the model decides for itself. {by_chance} runs then disagree, \
+         because chance decides their outcome.\n\
+         Of the other {runs}, {free} can be played so, and {agreeing} of those agree without a \
+         known difference. In {identical}, each task, service and node\n\
+         also goes through the same states at the same times.\n\
          \n\
          In the *deployments* and the *mesh runs*, the model always decides for itself. \
          {beyond_snapshot} more deployments are not compared,\n\
@@ -135,6 +135,7 @@ pub fn summary(report: &Report) -> String {
          others.\n",
         commands = figures.commands,
         unsettled = figures.commands_unsettled,
+        by_chance = report.counts(CHANCE).disagree,
         free = figures.free,
         agreeing = figures.free_agreeing,
         identical = figures.free_identical,

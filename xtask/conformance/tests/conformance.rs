@@ -12,7 +12,7 @@ use swarmlab_core::chance::TieRule;
 #[test]
 fn the_counts_and_the_page_are_current() {
     let report = run(&Source::own(), None).expect("the project's own data can be read");
-    assert_eq!(report.disagreements(), 8, "{}", report.disagreement_list());
+    assert_eq!(report.disagreements(), 12, "{}", report.disagreement_list());
     // agree, known difference, not yet, disagree
     assert_eq!(report.total("random/unseen"), [20, 0, 0, 0]);
     assert_eq!(report.total("random/seen"), [92, 0, 0, 7]);
@@ -23,6 +23,7 @@ fn the_counts_and_the_page_are_current() {
     assert_eq!(report.total("constraints"), [1000, 0, 0, 0]);
     assert_eq!(report.total("orchestration"), [699, 2, 0, 0]);
     assert_eq!(report.total("recordings"), [83, 37, 0, 0]);
+    assert_eq!(report.total("chance"), [0, 0, 0, 4]);
     assert_eq!(report.total("deployments"), [70, 0, 0, 0]);
     assert_eq!(report.total("mesh"), [33, 0, 0, 0]);
     assert_eq!(report.total("downtime"), [29, 0, 0, 0]);

@@ -38,8 +38,7 @@ fn a_folder_holds_the_same_recording() {
 }
 
 fn of_chance() -> Vec<Recording> {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/data/chance");
-    Source::at(folder).recordings().expect("readable data")
+    Source::own().chance_recordings().expect("readable data")
 }
 
 /// What differs in a run with the recorded choices, apart from known differences.

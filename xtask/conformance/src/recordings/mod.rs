@@ -73,24 +73,29 @@ impl Findings {
 /// Part of the error message for commands that are not simulated.
 const REFUSAL: &str = "is not simulated yet";
 
+/// The row of the recordings whose outcome chance decides.
+pub const CHANCE: &str = "chance";
+
 /// Judges all recordings. Each topic has its own row: the part of the name before the first dash.
 /// Also counts the commands, and the runs with the model's own choices, for the report's figures.
 pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
     let recordings = source.recordings()?;
     report.note_engines("recordings", recordings.iter().map(|it| it.engine.as_str()));
 
-    let named: Vec<(String, &Recording)> = recordings
-        .iter()
-        .map(|it| (format!("{} run {}", it.name, it.run), it))
-        .collect();
     let counts = FreeCounts::default();
     report.judge_all(
-        &named,
+        &named(&recordings),
         |(name, recording)| {
             let topic = recording.name.split('-').next().unwrap_or_default();
             (format!("recordings/{topic}"), name)
         },
         |(_, recording)| judge_and_count(recording, &counts),
+    );
+
+    report.judge_all(
+        &named(&source.chance_recordings()?),
+        |(name, _)| (CHANCE.to_owned(), name),
+        |(_, recording)| judge(recording),
     );
 
     let figures = &mut report.figures;
@@ -106,6 +111,11 @@ pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
         }
     }
     Ok(())
+}
+
+fn named(recordings: &[Recording]) -> Vec<(String, &Recording)> {
+    let name = |it: &Recording| format!("{} run {}", it.name, it.run);
+    recordings.iter().map(|it| (name(it), it)).collect()
 }
 
 /// Plays and judges a recording.
