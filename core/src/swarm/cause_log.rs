@@ -264,6 +264,18 @@ impl CauseLog {
         self.entries.iter()
     }
 
+    /// Returns a node as it was when it was removed from the swarm.
+    pub(crate) fn removed_node(&self, id: NodeId) -> Option<&Node> {
+        self.entries().find_map(|(_, entry)| match entry {
+            CauseEntry::Setback {
+                node,
+                kind: NodeSetback::Removed,
+                ..
+            } if node.id == id => Some(&**node),
+            _ => None,
+        })
+    }
+
     /// Whether the log has everything up to and including a moment.
     pub(crate) fn covers(&self, moment: SimTime) -> bool {
         self.is_on || self.entries.last().is_some_and(|(at, _)| moment < *at)

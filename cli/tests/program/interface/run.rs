@@ -326,3 +326,15 @@ expect: [{at: 20s, service: web, running: 2}, {at: 20s, service: web, running: 3
     let (out, ..) = run(&["run", "-", "--format", "github"], scenario);
     assert!(out.contains("web: running 3: seen running 1"), "{out}");
 }
+
+#[test]
+fn a_removed_node_keeps_its_name_among_those_that_answered() {
+    let scenario = "cluster: {managers: 1, workers: 1}
+traffic: [{to: 8080, nodes: [manager1], rate: 2, from: 5s, until: 30s}]
+steps:
+  - run: docker service create -d --name web --replicas 2 -p 8080:80 nginx
+  - {at: 10s, run: docker node rm --force worker1}";
+
+    let (out, ..) = run(&["run", "-"], scenario);
+    assert!(out.contains("on worker1 answered"), "{out}");
+}

@@ -246,11 +246,10 @@ pub fn sums(simulation: &Simulation) -> Vec<TrafficView> {
 /// The total results of one client. The lists of seconds and of single requests are left empty.
 pub(crate) fn view(swarm: &Swarm, setup: &ClientSetup, sums: &Sums) -> TrafficView {
     let store = &swarm.kernel.store;
-    let node_name = |node| {
-        store
-            .node(node)
-            .map_or("?", |node| node.hostname())
-            .to_owned()
+    let node_name = |id| {
+        let stored = store.node(id).map(|node| &**node);
+        let node = stored.or_else(|| swarm.causes.removed_node(id));
+        node.map_or("?", |node| node.hostname()).to_owned()
     };
     let tasks = sums.tasks.iter().map(|(&task, &(node, count))| Share {
         name: swarm.traffic.task_name(task).to_owned(),

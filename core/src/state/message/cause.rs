@@ -112,7 +112,7 @@ messages! {
     /// Engines were shut down.
     engine_stopped(nodes: &[String]) = "the {nodes?engine|engines} of {nodes} {nodes?was|were} stopped";
     /// Engines hang.
-    frozen(nodes: &[String]) = "the {nodes?engine|engines} of {nodes} froze";
+    frozen(nodes: &[String]) = "the {nodes?engine|engines} of {nodes} hung";
     /// Agents hang.
     stalled(nodes: &[String]) = "the {nodes?agent|agents} of {nodes} hung";
     /// A partition has begun.

@@ -69,7 +69,7 @@ messages! {
     /// An engine is killed, and its containers run on.
     engine(subjects: AnyOf) = "the engine of {subjects} is killed";
     /// An engine hangs, and its containers run on.
-    freeze(subjects: AnyOf) = "the engine of {subjects} freezes";
+    freeze(subjects: AnyOf) = "the engine of {subjects} hangs";
     /// The process of a task ends.
     process(subjects: AnyOf) = "the process of {subjects} ends";
     /// An engine shuts down with its containers.

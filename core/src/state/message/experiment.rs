@@ -142,6 +142,8 @@ messages! {
     count_at(count: u64, place: &str) = "{count} on {place}";
     /// The numbers of tasks on nodes that are not named, such as `2+1`.
     spread_as(counts: &str, places: u64) = "{counts} on {places} {places?node|nodes}";
+    /// All tasks are on one node, which is not named.
+    on_one_node(count: u64) = "{count} {count?task|tasks} on one node";
     /// The numbers of tasks in zones that are not named.
     zoned_as(counts: &str, places: u64) = "{counts} in {places} {places?zone|zones}";
     /// No task of a service runs.

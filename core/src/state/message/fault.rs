@@ -33,15 +33,15 @@ messages! {
     /// An engine starts after it was killed or stopped.
     engine_started(node: &str) = "the engine of {node} is started again";
     /// An engine hangs.
-    engine_frozen(node: &str) = "the engine of {node} is frozen";
+    engine_frozen(node: &str) = "the engine of {node} hangs";
     /// Only the parts of an engine that belong to the swarm hang.
     agent_stalled(node: &str) = "the agent of {node} hangs";
     /// An engine cannot hang, because none runs.
-    no_engine_to_freeze(node: &str) = "no engine runs on {node} that could be frozen";
+    no_engine_to_freeze(node: &str) = "no engine runs on {node} that could hang";
     /// A frozen engine continues.
     engine_resumed(node: &str) = "the engine of {node} resumes";
     /// There is nothing to thaw.
-    not_frozen(node: &str) = "the engine of {node} is not frozen";
+    not_frozen(node: &str) = "the engine of {node} does not hang";
 
     /// A service is declared to call others.
     calls(service: &str, upstreams: &[&str]) = "{service} calls {upstreams} for each request";

@@ -113,7 +113,7 @@ messages! {
     /// No service lacks a task.
     all_running(count: u64) = "the {count} services have all their tasks running";
     /// How many wanted tasks of a service really run.
-    running(service: &str, running: u64, wanted: u64) = "{service} has {running} of {wanted} {wanted?task|tasks} running";
+    running(service: &str, running: u64, wanted: u64) = "{service} has {running} of {wanted} tasks running";
     /// The same, while tasks that were told to stop still run.
     stopping(state: Message, count: u64) = "{state}, and {count} more {count?has|have} yet to stop";
     /// The same, while `docker service ls` counts containers that have ended.

@@ -21,10 +21,10 @@ messages! {
 
     /// A service has fewer running tasks than it wants.
     tasks_missing(service: &str, running: u64, wanted: u64) =
-        "{service} has {running} of {wanted} {wanted?task|tasks} running";
+        "{service} has {running} of {wanted} tasks running";
     /// A job has fewer complete tasks than it wants.
     job_incomplete(service: &str, complete: u64, wanted: u64) =
-        "{service} has {complete} of {wanted} {wanted?task|tasks} complete";
+        "{service} has {complete} of {wanted} tasks complete";
     /// The same, with what the missing tasks say.
     with_reason(what: Message, reason: &str) = "{what}. {reason}";
 

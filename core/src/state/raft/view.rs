@@ -221,7 +221,7 @@ fn role_text(seat: &Seat) -> String {
             format!("candidate ({granted}/{})", member.voters.len())
         }
         ProcessState::Runs => member.role.as_str().to_owned(),
-        ProcessState::Frozen(_) => format!("{} (frozen)", member.role.as_str()),
+        ProcessState::Frozen(_) => format!("{} (hangs)", member.role.as_str()),
         ProcessState::Gone if seat.is_locked() => "locked".to_owned(),
         ProcessState::Gone => "down".to_owned(),
     }

@@ -76,7 +76,7 @@ export const en = {
   ranks: { leader: "leader", reachable: "manager", unreachable: "unreachable" } as Record<string, string>,
   raft: (role: string, term: number, end: number) => `raft: ${role}, term ${term}, log up to ${end}`,
   actions: (node: string) => `What to do with ${node}`,
-  frozen: "frozen",
+  frozen: "hangs",
   isCut: "cut off",
   isDataBlocked: "no overlay",
   isMute: "not heard",

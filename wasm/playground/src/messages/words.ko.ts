@@ -1131,6 +1131,7 @@ export const ko: Wording<OwnCode> = {
   "experiment.shortage_of": ({ service }) => `${service} 레플리카 부족 시간`,
   "experiment.tasks_at": ({ places }) => places.map(say).join(", "),
   "experiment.count_at": ({ count, place }) => `${place}에 ${count}개`,
+  "experiment.on_one_node": ({ count }) => `한 노드에 태스크 ${count}개`,
   "experiment.spread_as": ({ counts, places }) => `노드 ${places}개에 ${counts}`,
   "experiment.zoned_as": ({ counts, places }) => `영역 ${places}개에 ${counts}`,
   "experiment.count_in": ({ count, place }) => `${place}에 ${count}개`,

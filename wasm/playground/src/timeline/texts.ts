@@ -13,7 +13,7 @@ const en = {
     "fault.cut_off": "cut off",
     "fault.engine_killed": "engine killed",
     "fault.engine_stopped": "engine stopped",
-    "fault.engine_frozen": "frozen",
+    "fault.engine_frozen": "hangs",
     "fault.container_killed": "task killed",
     "fault.volume_left_behind": "data left behind",
   } as Partial<Record<Message["code"], string>>,

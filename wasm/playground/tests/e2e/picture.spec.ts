@@ -172,7 +172,7 @@ test("Break it names each finding once, with its cause", async ({ page }) => {
   await open(page, "#playground@10");
   await page.getByRole("button", { name: "Break it" }).click();
   await expect(page.locator(".findings .fails")).toHaveText([/If swarm-\w+ (loses power|is cut off), .*people/]);
-  const hang = page.locator(".findings .told:not(.fails)", { hasText: "If the engine of swarm-manager freezes" });
+  const hang = page.locator(".findings .told:not(.fails)", { hasText: "If the engine of swarm-manager hangs" });
   await expect(hang).toContainText("web-alb is down");
   await expect(page.locator(".story")).toHaveText([/web-alb is served/], { timeout: 120_000 });
   expect(await violations(page)).toEqual([]);

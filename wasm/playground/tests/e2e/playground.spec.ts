@@ -166,7 +166,7 @@ test("a link that is cut, and mended", async ({ page }) => {
 test("an engine that is frozen", async ({ page }) => {
   await open(page);
   await act(page, "swarm-worker2", "More", /Freeze its engine/);
-  const worker2 = page.getByRole("article", { name: /swarm-worker2.*frozen/ });
+  const worker2 = page.getByRole("article", { name: /swarm-worker2.*hangs/ });
   await expect(worker2).toBeVisible();
   await act(page, "swarm-worker2", /Resume its engine/);
   await expect(worker2).toHaveCount(0);

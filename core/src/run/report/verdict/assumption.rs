@@ -179,7 +179,7 @@ assumptions! {
         "these proxies need a manager's socket, so only managers have the labels and names that they ask for",
         "the constraint `node.role==manager`";
     NeverPlaced "never-placed",
-        "it is intended that these services never had a task on a node, so that their requirements held without a test",
+        "these services need no task on a node; they never had one, so their requirements held without a test",
         "correct their constraints, reservations or replicas; `swarmlab explain` says why a task is pending";
     Unstated "unstated",
         "these stack files are not deployed, since .swarmlab.yaml does not list them",
@@ -188,7 +188,7 @@ assumptions! {
         "only one node has the labels that these services ask for, so they stay with their data",
         "see `docker node ls -f node.label=KEY=VALUE`";
     IdleSpread "idle-spread",
-        "it is intended that these services are not spread",
+        "these services need not be spread",
         "spread over `node.labels.NAME`, and give the nodes that label";
     EndlessLoop "endless-loop",
         "the restart loops of these services never end, so only their first rounds were played",
@@ -200,7 +200,7 @@ assumptions! {
         "these tags exist, although they are not among the usual ones of their images",
         "`--set images.NAME:TAG.missing=true` for a tag that cannot be pulled";
     Uncounted "uncounted",
-        "it is intended that expectations did not count these tasks, whose nodes lack the label of `per`",
+        "these tasks need not count for an expectation, which skips them because their nodes lack the label of `per`",
         "give the nodes that label, or keep the tasks off them with a constraint";
     Memory "memory",
         "the containers of these images use no memory, so they fill no node and reach no limit",

@@ -378,7 +378,7 @@ actions! {
         "a crashed node boots, or an engine starts again";
     /// The node whose frozen engine continues.
     thaw(Node) = Action::Thaw { node },
-        "a frozen engine continues";
+        "a hanging engine continues";
     /// `network`: all partitions end, closed ports open, and slow links are reset.
     heal(Network) = Action::Heal {},
         "all partitions and slow links end";

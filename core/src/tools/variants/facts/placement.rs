@@ -60,6 +60,7 @@ impl PlacementUnit {
 
         let sum = terms.collect::<Vec<_>>().join("+");
         match self {
+            Self::Node if let [count] = sizes[..] => message::on_one_node(count),
             Self::Node => message::spread_as(&sum, counts.len() as u64),
             Self::Zone => message::zoned_as(&sum, counts.len() as u64),
         }

@@ -129,7 +129,7 @@ impl ExperimentResult {
             .max()
             .unwrap_or_default();
         let mut document = verdict.append_to(Document {
-            title: question.map_or_else(|| "What if?".to_owned(), |it| in_one_line(it)),
+            title: question.map_or_else(|| "What happens?".to_owned(), |it| in_one_line(it)),
             headline: self.headline(precision),
             verdict: worst.min(Rating::Warning),
             parts,

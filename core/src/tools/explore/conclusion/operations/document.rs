@@ -197,7 +197,7 @@ impl SequenceFindings {
         } else if kinds.any(|kind| kind == OperationKind::Partition) {
             " Frozen engines and failing processes need `--faults 1`."
         } else {
-            " Partitions, frozen engines and failing processes need `--faults 1`. For partitions \
+            " Partitions, hanging engines and failing processes need `--faults 1`. For partitions \
              alone, write `operations: {only: [partition]}`."
         }
     }
