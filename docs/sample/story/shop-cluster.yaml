@@ -1,6 +1,6 @@
 title: The shop
 cluster:
-  managers: [{name: manager, availability: drain}]
+  managers: [{name: manager, count: 3, availability: drain}]
   workers: [{name: w, count: 2}]
 environment: {STACK: shop.yml}
 steps:
