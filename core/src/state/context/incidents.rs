@@ -10,6 +10,9 @@ use crate::state::engine::bugs::EngineBug;
 use crate::state::message::{Message, cause, fault, finding};
 use crate::state::model::Task;
 
+/// The reasons for which a task has been pending, each with the time at which it began.
+type PendingHistory = Vec<(SimTime, Option<PendingReason>)>;
+
 /// A task that has moved away from the data in its volume.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct LeftData {
@@ -83,7 +86,7 @@ pub(crate) struct Incidents {
     /// Each time at which a local volume was removed, by the hostname and the volume's name.
     removed_volumes: Arc<FlatMap<(String, String), Vec<SimTime>>>,
     /// Each time at which the scheduler has given a pending task another error.
-    pending_reasons: Arc<FlatMap<TaskId, Vec<(SimTime, Option<PendingReason>)>>>,
+    pending_reasons: Arc<FlatMap<TaskId, PendingHistory>>,
     /// The modelled bugs that have changed the run, each with the end of its last effect.
     bug_effects: Arc<FlatMap<EngineBug, SimTime>>,
 }

@@ -128,10 +128,23 @@ fn stated_change(sentence: &str) -> Option<ListedChange> {
         .1
 }
 
-/// Asserts that a sentence has the counts and the nodes of the slots in each run that has any.
-fn assert_agrees(sentence: &str, runs: &[Vec<&ListedSlot>]) {
-    let least = runs.iter().map(Vec::len).min().unwrap();
-    let most = runs.iter().map(Vec::len).max().unwrap();
+/// Returns how many runs an answer is about: those that meet its condition, or else all.
+fn answered_run_count(answer: &str) -> u32 {
+    let Some((_, share)) = answer.split_once(", as in ") else {
+        return SEED_COUNT.into();
+    };
+    share.split(' ').next().unwrap().parse().unwrap()
+}
+
+/// Whether a sentence has the counts and the nodes of its change, in each run that has that change.
+fn agrees(sentence: &str, change: ListedChange, answered_runs: &[&Vec<ListedSlot>]) -> bool {
+    let runs: Vec<Vec<&ListedSlot>> = answered_runs
+        .iter()
+        .map(|run| run.iter().filter(|it| it.change == change).collect())
+        .filter(|slots: &Vec<_>| !slots.is_empty())
+        .collect();
+    let least = runs.iter().map(Vec::len).min().unwrap_or(0);
+    let most = runs.iter().map(Vec::len).max().unwrap_or(0);
     let words: Vec<&str> = sentence.split(' ').collect();
     let stated = match words[..] {
         ["The", ..] => ["1"; 2],
@@ -140,34 +153,33 @@ fn assert_agrees(sentence: &str, runs: &[Vec<&ListedSlot>]) {
         ["All", count, ..] | [count, ..] => [count; 2],
         [] => unreachable!("a sentence has words"),
     };
-    assert_eq!(
-        [least, most].map(|it| it.to_string()),
-        stated,
-        "{sentence}: {runs:?}"
-    );
+    let has_counts = [least, most].map(|it| it.to_string()) == stated;
 
-    if runs.len() == usize::from(SEED_COUNT) {
-        assert!(!sentence.ends_with(" runs"), "{sentence}: {runs:?}");
+    let has_share = if runs.len() == answered_runs.len() {
+        !sentence.ends_with(" runs")
     } else {
-        let share = format!(" in {} of {SEED_COUNT} runs", runs.len());
-        assert!(sentence.ends_with(&share), "{sentence}: {runs:?}");
-    }
+        sentence.ends_with(&format!(
+            " in {} of {} runs",
+            runs.len(),
+            answered_runs.len()
+        ))
+    };
 
     let (origin, destination) = sentence.split_once("ed on ").unwrap_or((sentence, ""));
     let named = |text: &str| -> BTreeSet<&str> {
         NODES.into_iter().filter(|it| text.contains(it)).collect()
     };
-    for slots in runs {
+    let has_nodes = runs.iter().all(|slots| {
         let old_nodes: BTreeSet<&str> = slots.iter().map(|it| it.old_node.as_str()).collect();
         let new_nodes: BTreeSet<&str> = slots.iter().map(|it| it.new_node.as_str()).collect();
         let moved_count = slots.iter().filter(|it| it.old_node != it.new_node).count();
 
-        let is_true = (named(origin).is_empty() || named(origin) == old_nodes)
+        (named(origin).is_empty() || named(origin) == old_nodes)
             && (named(destination).is_empty() || named(destination) == new_nodes)
             && (!destination.contains("same") || moved_count == 0)
-            && (!destination.contains("other") || moved_count == slots.len());
-        assert!(is_true, "{sentence}: {slots:?}");
-    }
+            && (!destination.contains("other") || moved_count == slots.len())
+    });
+    has_counts && has_share && has_nodes
 }
 
 proptest! {
@@ -201,16 +213,18 @@ proptest! {
         // An answer splits what a listing joins: whose container still runs, and why a task is gone.
         let splits_changes = changes.iter().any(|it| it.starts_with("partition="));
         assert_premise!(!stated.is_empty() && !splits_changes);
-        for sentence in answer.split(". ") {
-            if let Some(change) = stated_change(sentence)
-                && !splits_changes
-                && change != ListedChange::Gone
-            {
-                let mut slots: Vec<Vec<_>> =
-                    runs.iter().map(|run| run.iter().filter(|it| it.change == change).collect()).collect();
-                slots.retain(|it| !it.is_empty());
-                assert_agrees(sentence, &slots);
-            }
-        }
+        let claims: Vec<_> = answer
+            .split(". ")
+            .filter_map(|sentence| Some((sentence, stated_change(sentence)?)))
+            .filter(|&(_, change)| !splits_changes && change != ListedChange::Gone)
+            .collect();
+
+        // The law in `starts` tests which runs meet a condition. Here, some such set has to agree.
+        let mut sets = (0..1_u32 << SEED_COUNT).filter(|it| it.count_ones() == answered_run_count(&answer));
+        let has_agreeing_set = sets.any(|set| {
+            let members: Vec<_> = (0..runs.len()).filter(|it| set & (1 << it) != 0).map(|it| &runs[it]).collect();
+            claims.iter().all(|&(sentence, change)| agrees(sentence, change, &members))
+        });
+        prop_assert!(has_agreeing_set, "{answer}: {runs:?}");
     }
 }

@@ -93,7 +93,7 @@ pub(super) struct VariantSample<'f> {
     pub(super) statements: Vec<Statement<'f>>,
 }
 
-impl<'f> VariantSample<'f> {
+impl VariantSample<'_> {
     /// Returns the runs of all starts.
     pub(super) fn sampled_runs(&self) -> std::ops::Range<usize> {
         sampled_positions(self.runs.len())

@@ -226,7 +226,7 @@ impl ExperimentResult {
     fn replay_argument(&self, run_name: &str, seed: Option<u64>) -> String {
         match seed.map(|it| it.to_string()) {
             Some(seed) if self.printed().len() == 1 && self.variant(&seed).is_none() => seed,
-            _ => quoted(run_name).to_string(),
+            _ => quoted(run_name),
         }
     }
 

@@ -178,10 +178,13 @@ fn on_container(sentence: &str, film: &Film) -> Option<bool> {
 }
 
 fn on_failures(sentence: &str, film: &Film) -> Option<bool> {
-    let [count, service, error] = blanks(
-        sentence,
-        "{} task of {} fails with \"{}\"|{} tasks of {} fail with \"{}\"",
-    )?;
+    let [count, service, manner] =
+        blanks(sentence, "{} task of {} fails {}|{} tasks of {} fail {}")?;
+    let error = match manner {
+        "the health check" => None,
+        _ => Some(blanks::<1>(manner, "with \"{}\"")?[0]),
+    };
+    let is_stated = |err: &str| error.map_or(err.contains("unhealthy"), |it| it == err);
     let slots = film.slots();
     let failed: Vec<_> = slots
         .iter()
@@ -189,7 +192,7 @@ fn on_failures(sentence: &str, film: &Film) -> Option<bool> {
         .flat_map(|slot| film.tasks_of(slot.name))
         .filter(|task| !task.status.err.is_empty() && task.status.state > TaskState::Running)
         .collect();
-    Some(counts(count, failed.len() as u64) && failed.iter().any(|it| *it.status.err == *error))
+    Some(counts(count, failed.len() as u64) && failed.iter().any(|it| is_stated(&it.status.err)))
 }
 
 fn on_tasks(sentence: &str, film: &Film) -> Option<bool> {

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use swarmlab_core::model::{Task, TaskState};
-use swarmlab_core::time::SimTime;
 
 use super::film::{Film, FilmFrame};
 
