@@ -247,7 +247,8 @@ impl Setting {
         {
             // A number of machines goes into the text if it can, so that the steps of the text may
             // name the new machines.
-            if let Some(role) = edit.total_of()
+            if let Some((role, total)) = edit.total_of()
+                && !may_remove_entry_node(document, role, total)
                 && self.sets_count_in_text(role, document, later)
             {
                 return Ok(SettingTarget::Key(format!("cluster.{role}s")));
@@ -348,6 +349,20 @@ fn has_count(document: &YamlDocument<'_>, role: NodeRole) -> bool {
     let cluster = document.root().get("cluster");
     let count = cluster.and_then(|it| it.get(&format!("{role}s"))?.text());
     count.is_some_and(|it| !it.is_empty())
+}
+
+/// Whether a total is below the number in the text, while a client names its nodes. The text would
+/// then be invalid, but an edit lets the client go on with the nodes that stay.
+fn may_remove_entry_node(document: &YamlDocument<'_>, role: NodeRole, total: u32) -> bool {
+    let root = document.root();
+    let count = root
+        .get("cluster")
+        .and_then(|it| it.get(&format!("{role}s"))?.text()?.parse::<u32>().ok());
+    let mut clients = root.get("traffic").into_iter().flat_map(NodeRef::elements);
+
+    has_no_listed_machine(document, role)
+        && count.is_some_and(|count| total < count)
+        && clients.any(|client| client.get("nodes").is_some())
 }
 
 /// Whether a cluster lists no machine with a role.

@@ -376,7 +376,7 @@ actions! {
     /// The node that boots after a crash, or whose engine starts again, or all nodes with a label.
     recover(NodeOrLabel) = Action::Recover { node },
         "a crashed node boots, or an engine starts again";
-    /// The node whose frozen engine continues.
+    /// The node whose hanging engine continues.
     thaw(Node) = Action::Thaw { node },
         "a hanging engine continues";
     /// `network`: all partitions end, closed ports open, and slow links are reset.

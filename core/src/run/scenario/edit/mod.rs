@@ -327,10 +327,10 @@ impl ScenarioEdit {
         matches!(self.kind, EditKind::Traffic { .. })
     }
 
-    /// The role whose total number of machines the change sets.
-    pub(crate) const fn total_of(&self) -> Option<NodeRole> {
+    /// Returns the role whose total number of machines the change sets, and that number.
+    pub(crate) const fn total_of(&self) -> Option<(NodeRole, u32)> {
         match self.kind {
-            EditKind::Count(role, MachineCount::Total(_)) => Some(role),
+            EditKind::Count(role, MachineCount::Total(total)) => Some((role, total)),
             _ => None,
         }
     }
