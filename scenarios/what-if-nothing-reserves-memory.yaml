@@ -10,10 +10,10 @@ question:
 measure: ['outage:db', 'outage:web']
 description:
   en: |
-    The scheduler counts only reserved memory. Without reservations it overfills a node, and the
-    kernel kills db.
+    Without reservations, the scheduler overfills a node, and the kernel kills db. With them, web
+    waits for room.
   ko: >-
-    스케줄러는 예약된 메모리만 셉니다. 예약이 없으면 노드가 넘치고, 커널이 db를 강제 종료합니다.
+    예약이 없으면 노드가 넘치고 커널이 db를 강제 종료합니다. 예약이 있으면 web이 자리를 기다립니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

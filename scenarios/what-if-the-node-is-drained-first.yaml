@@ -29,7 +29,7 @@ steps:
 variants:
   - name: switched off
     steps:
-      - at: 20s
+      - at: 20.5s
         note:
           en: The routing mesh, which spreads the requests, still sends a third of them to web.3.
           ko: 요청을 나누어 주는 라우팅 메시는 아직 3분의 1을 web.3으로 보냅니다.
@@ -37,6 +37,10 @@ variants:
   - name: drained first
     set: [drain=worker3@10s]
     steps:
+      - at: 10s
+        note:
+          en: A drain stops the tasks of worker3, and starts new ones elsewhere.
+          ko: 드레인은 worker3의 태스크를 멈추고 다른 노드에서 새 태스크를 시작합니다.
       - at: 14s
         note:
           en: worker3 is empty now, so it is safe to switch off.

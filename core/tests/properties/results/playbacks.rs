@@ -57,8 +57,11 @@ fn assert_agrees(playback: &ExperimentPlayback, variant: usize, plain: &ParsedSc
                 let mut outages = uptime(service).outages.iter();
                 outages.any(|it| is_just_before(it.from_ns, stop))
             } else if let Some((service, _)) = sentence.split_once(" is back after") {
-                let mut ends = uptime(service).outages.iter().filter_map(|it| it.until_ns);
-                ends.any(|end| end.0.abs_diff(now) < 2 * SECOND_NS)
+                // The last outage has ended by then, and not long ago.
+                let mut outages = uptime(service).outages.iter();
+                let last = outages.rfind(|it| it.from_ns <= stop.at_ns);
+                let end = last.and_then(|it| it.until_ns);
+                end.is_some_and(|end| (end.0..end.0 + 3 * SECOND_NS).contains(&now))
             } else if sentence.starts_with("requests fail") {
                 second.is_some_and(|it| it.failed > 0)
             } else if sentence == "all requests are answered again" {

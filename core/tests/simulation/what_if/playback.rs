@@ -265,10 +265,10 @@ fn a_note_takes_the_place_of_a_rule_or_a_cause_but_not_in_another_ending() {
         19.935s
           [0, 1] worker1 is marked as down
           [0, 1] rule: The managers notice a dead node only by its missing heartbeats.
-        25.435s
-          [0] web is back after 15.4s
+        26.000s
+          [0] web is back after 15s
           [1] web has all its tasks again
-        27.435s conclusion, over 19.935s
+        28.000s conclusion, over 19.935s
     "#]]
     .assert_eq(&told(&playback(&scenario, 2, None)));
     expect![[r#"
@@ -282,10 +282,10 @@ fn a_note_takes_the_place_of_a_rule_or_a_cause_but_not_in_another_ending() {
           [0] worker1 is marked as down
           [1] worker2 is marked as down
           [0, 1] rule: The managers notice a dead node only by its missing heartbeats.
-        30.323s
-          [0] web is back after 20.3s
+        31.000s
+          [0] web is back after 20s
           [1] web has all its tasks again
-        32.323s conclusion, over 24.823s
+        33.000s conclusion, over 24.823s
     "#]]
     .assert_eq(&told(&playback(&scenario, 2, Some(2))));
 }
@@ -304,17 +304,16 @@ variants: [{name: any}, {name: on-failure, set: [migrate.restart-condition=on-fa
     expect![[r#"
         10.100s question
         12.100s
-          [0] migrate.1 exits with 0; the same for 2 replacements, about every 15.6s
-          [1] migrate.1 exits with 0
+          [0, 1] migrate.1 exits with 0
           [0] migrate is down
           [0] rule: By default, when a task's container ends, Swarm starts a new task after the restart delay.
-        17.600s
-          [0] migrate is back after 5.6s
+        19.000s
+          [0] migrate is back after 6s
         27.600s
           [0] cause: migrate is down because migrate.1 exited with code 0 at 27.6s
-        33.200s
-          [0] migrate is back after 5.6s
-        35.200s conclusion, over 27.600s
+        34.000s
+          [0] migrate is back after 6s
+        36.000s conclusion, over 27.600s
     "#]].assert_eq(&told(&playback(&scenario, 0, None)));
 }
 

@@ -70,6 +70,9 @@ pub struct TimetableRow {
     /// Absent for a row that a playback does not tell.
     #[serde(skip)]
     pub(crate) role: Option<RowRole>,
+    /// For a row that also counts the later rounds of a loop, the message about the first alone.
+    #[serde(skip)]
+    pub(crate) first_round: Option<Message>,
 }
 
 /// The sorts of rows of a [`Timetable`].
@@ -137,6 +140,7 @@ impl TimetableRow {
             text,
             message: None,
             role: None,
+            first_round: None,
             nodes: BTreeMap::new(),
             services: BTreeMap::new(),
             output: Vec::new(),
@@ -154,6 +158,15 @@ impl TimetableRow {
                 message(TaskNaming::Starred).to_string(),
             )
         };
+
+        if entry.repeat_count > 0 {
+            let first = TimetableEntry {
+                repeat_count: 0,
+                ..entry.clone()
+            };
+            let message = words::for_entry(&first, TaskNaming::Plain);
+            row.first_round = Some(message.masked(&run.scenario.mask));
+        }
 
         if let TimetableEvent::Step { prompt, output, .. } = entry.event {
             row.kind = TimetableRowKind::Step;

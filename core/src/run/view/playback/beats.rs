@@ -5,8 +5,9 @@ use std::ops::Range;
 use super::CommentText;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::{SECOND, SimTime};
+use crate::base::units::Duration;
 use crate::run::availability::uptime::{ServiceUptime, UptimePoint};
-use crate::run::cause::{CauseChain, EffectKind, rounded};
+use crate::run::cause::{CauseChain, EffectKind};
 use crate::run::moments::{MomentEvent, TaskTransition};
 use crate::run::report::finding::FindingKind;
 use crate::run::report::rules::{FollowedRules, RuleOccasion, StatedRule};
@@ -23,6 +24,9 @@ use crate::state::request_stats::Cause;
 pub(super) const TOGETHER_NS: u64 = SECOND;
 /// A harm that returns within this time has not ended, as in a restart loop.
 const RESPITE_NS: u64 = 3 * SECOND;
+
+/// A task serves for up to this long before the managers, and so the picture, show it as running.
+const REPORT_NS: u64 = SECOND / 2;
 
 /// Why a beat may get a stop, the best reason first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -94,7 +98,7 @@ impl Beat {
         };
         Some(Self {
             scene,
-            ..Self::with_event(kind, row.at_ns, row.message?)
+            ..Self::with_event(kind, row.at_ns, row.first_round.or(row.message)?)
         })
     }
 
@@ -223,15 +227,15 @@ impl PlayedRun {
                 && repeat_count <= 1
                 && next.is_none_or(|it| it.from_ns.since(end) >= RESPITE_NS)
             {
-                let lasting = rounded(outage.lasting_ns);
-                let next_second = self.seconds.get(&SimTime((end.0 / SECOND + 1) * SECOND));
-                let event = if next_second.is_some_and(|it| it.failed_count > 0) {
+                let lasting = Duration(outage.lasting_ns);
+                let at = SimTime((end.0 + REPORT_NS).next_multiple_of(SECOND));
+                let event = if self.seconds.get(&at).is_some_and(|it| it.failed_count > 0) {
                     message::partly_recovered(service, lasting)
                 } else {
                     message::recovered(service, lasting)
                 };
                 self.beats
-                    .push(Beat::with_event(BeatKind::Relief, end, event));
+                    .push(Beat::with_event(BeatKind::Relief, at, event.rounded()));
             }
         }
     }
@@ -306,11 +310,21 @@ impl PlayedRun {
         };
         let last_at = failing.next_back().map_or(first_at, |(at, _)| *at);
 
-        let main_cause = first.causes.iter().max_by_key(|(_, count)| count);
-        let cause =
-            main_cause.map(|&(cause, count)| message::requests_fail_for(describe(cause, count)));
-        let beat = Beat::with_event(BeatKind::FailedRequests, first_at, message::requests_fail());
-        self.beats.push(beat.caused_by(cause));
+        // That requests fail during an outage needs neither a stop nor a cause of its own.
+        let mut outages = self.uptimes.iter().flat_map(|it| &it.outages);
+        let follows_outage = outages.any(|outage| {
+            outage.from_ns < first_at + SECOND && outage.until_ns.is_none_or(|end| first_at < end)
+        });
+        let beat = if follows_outage {
+            Beat::with_event(BeatKind::Detail, first_at, message::requests_fail())
+        } else {
+            let main_cause = first.causes.iter().max_by_key(|(_, count)| count);
+            let cause = main_cause
+                .map(|&(cause, count)| message::requests_fail_for(describe(cause, count)));
+            Beat::with_event(BeatKind::FailedRequests, first_at, message::requests_fail())
+                .caused_by(cause)
+        };
+        self.beats.push(beat);
         self.requests_fail_at = Some(first_at);
 
         let mut later = seconds.iter().filter(|(at, _)| **at > last_at);
