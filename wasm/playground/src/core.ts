@@ -1083,7 +1083,7 @@ export interface MessageArgs {
    * @example the engine of {subjects} is killed */
   "check.engine": { subjects: string[] };
   /** An engine hangs, and its containers run on.
-   * @example the engine of {subjects} freezes */
+   * @example the engine of {subjects} hangs */
   "check.freeze": { subjects: string[] };
   /** The process of a task ends.
    * @example the process of {subjects} ends */
@@ -1716,6 +1716,9 @@ export interface MessageArgs {
   /** The numbers of tasks on nodes that are not named, such as `2+1`.
    * @example {counts} on {places} {places?node|nodes} */
   "experiment.spread_as": { counts: string; places: number };
+  /** All tasks are on one node, which is not named.
+   * @example {count} {count?task|tasks} on one node */
+  "experiment.on_one_node": { count: number };
   /** The numbers of tasks in zones that are not named.
    * @example {counts} in {places} {places?zone|zones} */
   "experiment.zoned_as": { counts: string; places: number };
@@ -1969,19 +1972,19 @@ export interface MessageArgs {
    * @example the engine of {node} is started again */
   "fault.engine_started": { node: string };
   /** An engine hangs.
-   * @example the engine of {node} is frozen */
+   * @example the engine of {node} hangs */
   "fault.engine_frozen": { node: string };
   /** Only the parts of an engine that belong to the swarm hang.
    * @example the agent of {node} hangs */
   "fault.agent_stalled": { node: string };
   /** An engine cannot hang, because none runs.
-   * @example no engine runs on {node} that could be frozen */
+   * @example no engine runs on {node} that could hang */
   "fault.no_engine_to_freeze": { node: string };
   /** A frozen engine continues.
    * @example the engine of {node} resumes */
   "fault.engine_resumed": { node: string };
   /** There is nothing to thaw.
-   * @example the engine of {node} is not frozen */
+   * @example the engine of {node} does not hang */
   "fault.not_frozen": { node: string };
   /** A service is declared to call others.
    * @example {service} calls {upstreams} for each request */
@@ -2587,10 +2590,10 @@ export interface MessageArgs {
    * @example line {line}: {claim}: seen {seen} */
   "problem.expectation": { line: number; claim: Message; seen: Message };
   /** A service has fewer running tasks than it wants.
-   * @example {service} has {running} of {wanted} {wanted?task|tasks} running */
+   * @example {service} has {running} of {wanted} tasks running */
   "problem.tasks_missing": { service: string; running: number; wanted: number };
   /** A job has fewer complete tasks than it wants.
-   * @example {service} has {complete} of {wanted} {wanted?task|tasks} complete */
+   * @example {service} has {complete} of {wanted} tasks complete */
   "problem.job_incomplete": { service: string; complete: number; wanted: number };
   /** The same, with what the missing tasks say.
    * @example {what}. {reason} */
@@ -3394,7 +3397,7 @@ export interface MessageArgs {
    * @example the {nodes?engine|engines} of {nodes} {nodes?was|were} stopped */
   "cause.engine_stopped": { nodes: string[] };
   /** Engines hang.
-   * @example the {nodes?engine|engines} of {nodes} froze */
+   * @example the {nodes?engine|engines} of {nodes} hung */
   "cause.frozen": { nodes: string[] };
   /** Agents hang.
    * @example the {nodes?agent|agents} of {nodes} hung */
@@ -3754,7 +3757,7 @@ export interface MessageArgs {
    * @example the {count} services have all their tasks running */
   "narration.all_running": { count: number };
   /** How many wanted tasks of a service really run.
-   * @example {service} has {running} of {wanted} {wanted?task|tasks} running */
+   * @example {service} has {running} of {wanted} tasks running */
   "narration.running": { service: string; running: number; wanted: number };
   /** The same, while tasks that were told to stop still run.
    * @example {state}, and {count} more {count?has|have} yet to stop */
@@ -5290,6 +5293,7 @@ type LaterMessageCode =
   | "check.reboot"
   | "experiment.outage_not_tested"
   | "experiment.cache_lost"
+  | "experiment.on_one_node"
   | "experiment.stopped_late"
   | "experiment.started_first"
   | "experiment.outdated_build"

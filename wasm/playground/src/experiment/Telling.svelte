@@ -79,7 +79,7 @@
 </script>
 
 <div class="happened" aria-live="polite">
-  {#if experiment.isRecalling && !asks}<p class="small">{texts.recalled(clock(lead.now, 0))}</p>{/if}
+  {#if experiment.isRecalling && !asks}<p class="small">{texts.recalled(clock(lead.now))}</p>{/if}
   {#if asks}
     <p class="question"><Prose text={experiment.question} /></p>
   {:else if isOver && experiment.conclusion}

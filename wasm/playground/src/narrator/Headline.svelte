@@ -13,7 +13,15 @@
   let { player, message }: { player: Player; message: Message } = $props();
 
   /** In these clauses a name means the task that ends. In all others it means the newest task of its slot. */
-  const ENDINGS: Message["code"][] = ["narration.told_to_stop", "narration.given_up", "narration.failed", "timetable.told_to_stop", "timetable.stop", "timetable.fail", "timetable.rejected"];
+  const ENDINGS: Message["code"][] = [
+    "narration.told_to_stop",
+    "narration.given_up",
+    "narration.failed",
+    "timetable.told_to_stop",
+    "timetable.stop",
+    "timetable.fail",
+    "timetable.rejected",
+  ];
 
   let text = $derived(
     language === "en" && !hasSeveralManagers(player) ? forOneManager(sentence(message)) : sentence(message),

@@ -13,9 +13,14 @@ export interface Stretch {
   until: number;
   /** How many tasks a service lacks. Where that changes, it is the number that lasts longest. */
   lack?: number;
+  /** The service that is down, if it is one of several, and the only one. */
+  service?: string | undefined;
 }
 
-export const wordsOf = ({ topic, lack = 0 }: Stretch) => (topic === "short" ? texts.short(lack) : texts[topic]);
+export function wordsOf({ topic, lack = 0, service }: Stretch): string {
+  if (topic === "short") return texts.short(lack);
+  return service ? `${service} ${texts[topic]}` : texts[topic];
+}
 
 /** A service that is still starting lacks nothing, unless it never gets all its tasks. */
 function shortages({ series }: Series): Stretch[] {
@@ -30,8 +35,15 @@ function shortages({ series }: Series): Stretch[] {
   });
 }
 
-const outages = (service: Series): Stretch[] =>
-  service.outages.map(({ from_ns, until_ns }) => ({ topic: "outage", from: from_ns, until: until_ns ?? Infinity }));
+const outages = (series: Series[]): Stretch[] =>
+  series.flatMap(({ service, outages }) =>
+    outages.map(({ from_ns, until_ns }) => ({
+      topic: "outage" as const,
+      from: from_ns,
+      until: until_ns ?? Infinity,
+      service: series.length > 1 ? service : undefined,
+    })),
+  );
 
 const failures = (pulse: Pulse[]): Stretch[] =>
   pulse
@@ -60,6 +72,7 @@ function joined(stretches: Stretch[]): Stretch[] {
 
     if (last && stretch.from <= last.until) {
       last.until = Math.max(last.until, stretch.until);
+      if (stretch.service !== last.service) last.service = undefined;
       if (length > longestPart) last.lack = stretch.lack ?? 0;
       longestPart = Math.max(longestPart, length);
     } else {
@@ -78,7 +91,7 @@ export function stretchesOf({ series, pulse, stops }: Ahead, periods: RunPeriod[
 
   const stretches = [
     ...series.flatMap(shortages),
-    ...series.flatMap(outages),
+    ...outages(series),
     ...failures(pulse),
     ...quorumLosses(stops),
     ...updates,

@@ -118,8 +118,8 @@ test("the registry is one box, and a node says which name it lacks", async ({ pa
 
   await standAt(page, 22);
   await expect(picture(page, 0).locator(".registry")).toHaveText(/registry\s*away/);
-  await expect(picture(page, 0).locator(".card:has(.harm)")).toContainText(/needs shop:1\s*has shop@\w{4}…/);
-  await expect(picture(page, 1).locator(".fact")).toHaveText(Array(3).fill(/✓ has shop@/));
+  await expect(picture(page, 0).locator(".card:has(.harm)")).toContainText(/needs shop:1\s*has only shop@\w{4}…/);
+  await expect(picture(page, 1).locator(".fact")).toHaveText(Array(3).fill(/✓ needs shop@/));
   await expectAccessible(page);
 
   await open(page, "#playground@10");

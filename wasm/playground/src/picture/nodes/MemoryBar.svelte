@@ -48,8 +48,12 @@
   const accountOf = (piece: Piece) => `${nameOf(piece)} ${sizeOf(piece)}`.trim();
 
   function labelOf(piece: Piece): string | undefined {
-    const wordings = { limit: [sizeOf(piece)], use: [accountOf(piece), nameOf(piece)], reserved: [sizeOf(piece)] };
     const count = sizeOf(piece).replace(/ .*/, "");
+    const wordings = {
+      limit: [accountOf(piece), `${nameOf(piece)}: ${count}`, sizeOf(piece)],
+      use: [accountOf(piece), nameOf(piece)],
+      reserved: [sizeOf(piece)],
+    };
     return firstToFit([...wordings[kind], count], width * shareOf(piece.bytes) - LABEL_PADDING);
   }
 

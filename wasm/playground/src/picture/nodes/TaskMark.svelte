@@ -29,6 +29,13 @@
   let trouble = $derived(node.is_up && !isGone ? player.sight.troubleOf(task) : undefined);
   let condition = $derived(node.is_up && !isGone ? player.sight.conditions.get(task.id) : undefined);
 
+  let shownLook = $derived.by(() => {
+    if (isGone) return "stopped";
+    if (trouble === "refusing") return "starting";
+    // A process that is stopped as unhealthy may well exit with 0, but has earned no tick.
+    return condition === "unhealthy" && phase === "complete" ? "failed" : phase;
+  });
+
   let status = $derived.by(() => {
     if (condition) return `${stateName(task)}, ${texts.conditionsInFull[condition]}`;
     if (trouble) return texts.troublesInFull[trouble];
@@ -62,13 +69,7 @@
   title={label}
   onclick={() => player.selectTask(task.id)}
 >
-  <Glyph
-    look={isGone ? "stopped" : trouble === "refusing" ? "starting" : phase}
-    {colour}
-    {figure}
-    {trouble}
-    isChecked={condition === "awaits_health"}
-  />
+  <Glyph look={shownLook} {colour} {figure} {trouble} isChecked={condition === "awaits_health"} />
   {#if form !== "marked"}<span class="name"><Name text={name} shared={shared.get(service)} /></span>{/if}
   {#if form === "worded" && word}<span class="how" data-word={word}></span>{/if}
 </button>

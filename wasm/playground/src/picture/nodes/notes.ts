@@ -30,7 +30,7 @@ const WIDTHS = {
   container: 220,
   meter: 164,
   gauge: 104,
-  image: 140,
+  image: 146,
   address: 110,
 };
 /** A card has so many lines about images. Those that it lacks come first. */
@@ -121,10 +121,10 @@ function images({ sight }: Player, node: NodeView): Note[] {
     .filter((image) => image.node === node.id)
     .sort((a, b) => Number(a.is_present) - Number(b.is_present))
     .flatMap(({ needed, is_present, other_name }): Note[] => {
-      if (is_present) return [{ text: `✓ ${mechanism.hasImage(shortImage(needed))}` }];
+      if (is_present) return [{ text: `✓ ${mechanism.needsImage(shortImage(needed))}` }];
 
       const lack: Note = { text: `✗ ${mechanism.needsImage(shortImage(needed))}`, tone: "harm" };
-      return other_name === null ? [lack] : [lack, { text: mechanism.hasImage(shortImage(other_name)) }];
+      return other_name === null ? [lack] : [lack, { text: mechanism.hasOnlyImage(shortImage(other_name)) }];
     });
 }
 
