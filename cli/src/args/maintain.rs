@@ -15,9 +15,8 @@ Examples:
   swarmlab maintain cluster.yaml
   swarmlab maintain docker-compose.yml
       a stack on a generated cluster
-  swarmlab maintain --reboot 5m cluster.yaml
-  swarmlab maintain --order zone=a,zone=b cluster.yaml
-      only these nodes, in this order
+  swarmlab maintain --reboot 5m --order zone=a,zone=b cluster.yaml
+      only these nodes, in this order, each for five minutes
   swarmlab maintain --from-docker --script reboot.sh
       rehearses on the real cluster, and writes a script that does it
   swarmlab maintain --format html cluster.yaml > maintenance.html

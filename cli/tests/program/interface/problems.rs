@@ -157,7 +157,7 @@ fn a_check_tells_what_never_runs() {
 
             What to do, worst first:
               1. Drop the constraint `node.labels.gpu==1` of nowhere.
-                  nowhere has 0 of 1 task running; nowhere.1 waits for a node: no suitable node (scheduling
+                  nowhere has 0 of 1 tasks running; nowhere.1 waits for a node: no suitable node (scheduling
                     constraints not satisfied on 3 nodes).
                       docker service update --detach --constraint-rm node.labels.gpu==1 nowhere
                   In a stack file, that is `deploy: {placement: {constraints: []}}`.
@@ -209,7 +209,7 @@ fn a_service_that_lacks_tasks_fails_a_strict_run() {
         1,
         &expect![[r#"
             Untitled  -
-            ! nowhere has 0 of 1 task running
+            ! nowhere has 0 of 1 tasks running
             ! nowhere: nowhere.1 waits for a node: no suitable node (scheduling constraints not satisfied on 3 nodes)
                 → Not tested: label manager1 gpu=1, or label worker1 gpu=1.
             ✗ 1 of 1 expectations hold, but the run has failed

@@ -135,7 +135,7 @@ fn a_block_that_is_not_as_marked_fails_the_page() {
           → label swarm-manager a=b, or label swarm-worker1 a=b
         ✗ a.md:31: `docker service create -q --name db --constraint node.labels.a==b -e PASSWORD=*** redis` fails; if it should, put <!-- swarmlab fails --> before the block
 
-        ! a.md:31: at the end of the page, db has 0 of 1 task running. db.1: no suitable node (scheduling constraints not satisfied on 3 nodes)
+        ! a.md:31: at the end of the page, db has 0 of 1 tasks running. db.1: no suitable node (scheduling constraints not satisfied on 3 nodes)
         note: a.md:1: this block is the first to fail, and later results may only follow from that
         not run: 1 block with output, other code or the mark `skip`
         ✗ a.md: 6 of 8 blocks not as expected (1 with warnings)

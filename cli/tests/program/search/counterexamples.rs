@@ -191,7 +191,7 @@ steps: [{at: 1s, run: docker service create -d --name web --update-order start-f
               web stays stuck until an operator acts.
               → Not tested: lower the memory reservation to 8 GiB, or add 1016 GiB of memory to w1.
 
-          Partitions, frozen engines and failing processes need `--faults 1`. For partitions alone, write
+          Partitions, hanging engines and failing processes need `--faults 1`. For partitions alone, write
             `operations: {only: [partition]}`.
           `--all` shows the whole report.
 
@@ -220,7 +220,7 @@ expect: [{at: end, service: web, running: 2}]";
               → `images.NAME` with `size`, `warm_up` or `exits`
 
         The search covers the only sequence of up to 1 operation. Its operations: update web. A node is
-        drained or down for 1m0s. Partitions, frozen engines and failing processes need `--faults 1`. For
+        drained or down for 1m0s. Partitions, hanging engines and failing processes need `--faults 1`. For
         partitions alone, write `operations: {only: [partition]}`.
 
         Tried: 1 update, in 1 sequence.

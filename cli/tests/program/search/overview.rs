@@ -81,7 +81,7 @@ fn the_report_says_what_becomes_of_each_service_and_what_to_do() {
               Cost: db has to lock its files, because a node that comes back starts the new task while the
                 old one stops.
           2. Restart mailer whenever it ends, and run 2 replicas of mailer.
-              If manager2 reboots, mailer has 0 of 1 task running; mailer.1 is not replaced, because the
+              If manager2 reboots, mailer has 0 of 1 tasks running; mailer.1 is not replaced, because the
                 restart condition is on-failure.
               If manager1 is cut off, mailer is down for 49.9s (seen from outside manager1).
               Under `services.mailer.deploy.restart_policy` (shop.yml:10), between the brackets and

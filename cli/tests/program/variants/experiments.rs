@@ -219,7 +219,7 @@ expect: [{at: end, node: manager1, tasks: 1}]
 variants: [{name: a}, {name: b, set: [slow-image=30s]}]";
     let (out, _, code) = run(&["run", "-", "--seeds", "20"], scenario);
     expect_test::expect![[r#"
-        What if?
+        What happens?
 
           ! a: The variants do not differ. web stays up.
               In 2 of 20 runs: The expectation "manager1: tasks 1" fails. (`--replay 'a#11'`)

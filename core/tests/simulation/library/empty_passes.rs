@@ -69,7 +69,7 @@ fn each_verdict_names_a_service_that_never_had_a_node() -> Result<(), Error> {
         assert!(sequences.hold());
         assert_eq!(never_placed(&sequences.verdict), reason);
         assert!(
-            sequences.to_string().contains("never had a task on a node"),
+            sequences.to_string().contains("need no task on a node"),
             "{sequences}"
         );
 

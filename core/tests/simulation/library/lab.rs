@@ -121,7 +121,7 @@ fn a_service_that_never_runs_does_not_converge() -> Result<(), Error> {
         &error,
         &expect![[r#"
             not converged:
-              web has 0 of 1 task running. web.1: no suitable node (scheduling constraints not satisfied on 1 node)"#]],
+              web has 0 of 1 tasks running. web.1: no suitable node (scheduling constraints not satisfied on 1 node)"#]],
     );
     let report = Lab::new(swarm.saved()).run()?;
     let short = report.outcome.problems.iter();

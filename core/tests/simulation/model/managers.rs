@@ -225,7 +225,7 @@ steps:
 - {at: 40s, run: \"docker node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'\"}
 ",
         &expect![[r#"
-            5.000s # the engine of manager1 is frozen
+            5.000s # the engine of manager1 hangs
             6.000s $ docker node ls --format '{{.Hostname}} {{.ManagerStatus}}'
             9.000s $ docker service create --detach --name web app
             11.000s # the engine of manager1 resumes
@@ -254,7 +254,7 @@ steps:
 - {at: 90s, run: \"docker node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'\"}
 ",
         &expect![[r#"
-            5.000s # the engine of manager1 is frozen
+            5.000s # the engine of manager1 hangs
             60.000s $ docker service create --detach --name web app
             60.000s bwjt7vhofk0d5qkaswvjgipwz
             70.000s # the engine of manager1 resumes
@@ -528,7 +528,7 @@ steps:
 - {at: 41s, on: worker1, run: docker swarm leave}
 ",
         &expect![[r#"
-            1.000s # the engine of worker1 is frozen
+            1.000s # the engine of worker1 hangs
             2.000s $ docker swarm leave
             40.000s # the engine of worker1 resumes
             40.000s Node left the swarm.

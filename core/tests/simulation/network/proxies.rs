@@ -391,7 +391,7 @@ fn a_plan_compares_the_routes() {
           shop.example.com is unreachable, because no Traefik reads the labels of shop_web; see `traefik.enable`, and the provider with its constraints
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: v2.11
-          shop_traefik has 0 of 1 task running; its tasks keep exiting and restarting; a task failed with "task: non-zero exit (1)"; Traefik 2 has no option providers.swarm.network
+          shop_traefik has 0 of 1 tasks running; its tasks keep exiting and restarting; a task failed with "task: non-zero exit (1)"; Traefik 2 has no option providers.swarm.network
           shop_traefik has a problem: a task failed with "task: non-zero exit (1)"; Traefik 2 has no option providers.swarm.network; its update is paused, though no old task is left
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: a, deploy: {labels: [traefik.http.routers.web.priority=1, traefik.http.services.a.loadbalancer.server.port=1]},

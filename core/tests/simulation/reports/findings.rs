@@ -125,10 +125,10 @@ fn two_containers_of_one_replica_are_worse_with_one_volume() {
 #[test]
 fn what_does_not_end_by_itself_has_its_kind() {
     expect![[r#"
-        run/loop/looping (critical): looping has 0 of 1 task running; its tasks keep exiting and restarting; a task failed with "task: non-zero exit (1)"
+        run/loop/looping (critical): looping has 0 of 1 tasks running; its tasks keep exiting and restarting; a task failed with "task: non-zero exit (1)"
         run/loop/paused (critical): paused has 0 of 2 tasks running; its tasks keep exiting and restarting; a task failed with "task: non-zero exit (1)"
-        run/restarts-used-up/tired (critical): tired has 0 of 1 task running; a task failed with "task: non-zero exit (1)"; tired.1 is not replaced, because the restart condition is any, with at most 1 attempt
-        run/short/big (critical): big has 0 of 1 task running; big.1 waits for a node: no suitable node (3 nodes not available for new tasks; insufficient resources on 2 nodes)
+        run/restarts-used-up/tired (critical): tired has 0 of 1 tasks running; a task failed with "task: non-zero exit (1)"; tired.1 is not replaced, because the restart condition is any, with at most 1 attempt
+        run/short/big (critical): big has 0 of 1 tasks running; big.1 waits for a node: no suitable node (3 nodes not available for new tasks; insufficient resources on 2 nodes)
         run/outage/tired (high): tired is down, with no task available
         run/rolled-back/back (high): back has a problem: a task failed with "task: non-zero exit (1)"; the new version fails, so the update is rolled back
         run/update-paused/paused (high): paused has a problem: a task failed with "task: non-zero exit (1)"; its update is paused, though no old task is left

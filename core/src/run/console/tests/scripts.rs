@@ -91,7 +91,7 @@ fn what_would_never_end_is_stopped() {
             wait: `30s` is not a process ID; `sleep` lets time pass
             [2]
             [20s] manager1$ freeze worker1
-              20.001s  ! the engine of worker1 is frozen
+              20.001s  ! the engine of worker1 hangs
             [20.001s] manager1$ @worker1 docker ps
             (Ctrl-C: the command would never return)
             [130]

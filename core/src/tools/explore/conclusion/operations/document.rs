@@ -195,7 +195,7 @@ impl SequenceFindings {
         if self.fault_count_max > 0 {
             ""
         } else if kinds.any(|kind| kind == OperationKind::Partition) {
-            " Frozen engines and failing processes need `--faults 1`."
+            " Hanging engines and failing processes need `--faults 1`."
         } else {
             " Partitions, hanging engines and failing processes need `--faults 1`. For partitions \
              alone, write `operations: {only: [partition]}`."
