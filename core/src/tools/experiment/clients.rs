@@ -255,9 +255,13 @@ fn note_untested_entrances(
 
     for entrance in untested {
         let services = first_answers::services_of(swarm, &entrance);
+        // The probes wait for a deployment, which the run can end before.
+        let is_starting = services
+            .iter()
+            .any(|it| first_answers::has_starting_task(swarm, it));
         column.coverage.push(EntranceCoverage {
             services: services.iter().map(|it| it.name().to_owned()).collect(),
-            never_answers: !answering.contains(&entrance.name),
+            never_answers: !is_starting && !answering.contains(&entrance.name),
             name: entrance.name,
             periods: Vec::new(),
         });

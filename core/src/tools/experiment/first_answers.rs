@@ -143,7 +143,7 @@ pub(super) fn services_of<'s>(swarm: &'s Swarm, entrance: &Entrance) -> Vec<&'s 
 }
 
 /// Whether a service lacks more tasks than those that fit on no node.
-fn has_starting_task(swarm: &Swarm, service: &Service) -> bool {
+pub(super) fn has_starting_task(swarm: &Swarm, service: &Service) -> bool {
     let status = ServiceStatus::of(swarm, service);
     let unplaced_count = stalls::unplaced(swarm, service).len() as u64;
     status.running + unplaced_count < status.wanted
