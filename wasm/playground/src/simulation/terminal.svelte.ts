@@ -9,6 +9,8 @@ import { settled } from "./sim";
 
 /** How long after the last seek the files of that moment are requested. */
 const FILES_MS = 150;
+/** The core can begin a line up to so long after it was typed, and the next one must not overtake it. */
+const START_NS = 2e6;
 /** Lines that only wait for the swarm: the next one is typed meanwhile, as in a second terminal. */
 const ONLY_WAITS = /^(@\S+\s+)?(docker\s+(service|stack|events|logs)|curl|watch)\s[^;&]*$/;
 
@@ -136,8 +138,9 @@ export class Terminal {
 
     // A lesson has its own patience with a line that does not return.
     const letsNextBegin = this.#player.isLesson || (!isPasted && ONLY_WAITS.test(line));
+    const waits = answer.to - at > START_NS;
     if (isMove(line)) this.#clock.queuedUntil = 0;
-    else this.#clock.queuedUntil = letsNextBegin ? at : answer.to;
+    else this.#clock.queuedUntil = waits && letsNextBegin ? at : answer.to;
 
     // A step has run to its end; the page plays it from its beginning.
     if (isStep) this.#clock.playFrom(answer.from);
