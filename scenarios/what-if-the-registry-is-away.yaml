@@ -51,16 +51,14 @@ variants:
     steps:
       - at: 15s
         run: docker stack deploy --detach -c shop.yml shop
-      - at: 22s
         note:
-          en: The command has succeeded, yet the new task asks for a tag that no node has.
-          ko: 명령은 성공했지만, 새 태스크는 어느 노드에도 없는 태그를 찾습니다.
+          en: The digest is dropped, so a new task asks for a tag that no node has.
+          ko: 다이제스트가 빠져서, 새 태스크는 어느 노드에도 없는 태그를 찾습니다.
     expect: [{at: end, service: shop_web, update: paused, serving: 2}]
   - name: resolve-image changed
     steps:
       - at: 15s
         run: docker stack deploy --detach --resolve-image changed -c shop.yml shop
-      - at: 22s
         note:
           en: The tag is the same, so the service keeps its digest.
           ko: 태그가 같으므로 서비스는 다이제스트를 그대로 유지합니다.

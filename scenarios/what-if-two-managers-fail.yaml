@@ -7,7 +7,8 @@ question:
     매니저 두 대가 꺼집니다. 남은 매니저는 web을 2개에서 6개로 늘리는 데 필요한 쿼럼을 유지할까요?
 measure: [quorum, requests, tasks]
 description:
-  en: A change needs a majority of the managers, so four tolerate no more failures than three.
+  en: >-
+    A change needs a majority of the managers, so four tolerate no more failures than three.
   ko: 변경에는 매니저의 과반수가 필요하므로, 네 대가 버티는 장애는 세 대와 같습니다.
 
 cluster:

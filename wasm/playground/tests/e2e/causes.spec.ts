@@ -93,7 +93,7 @@ test("two tasks overflow their node, unless a reservation keeps one out", async 
   await expectAccessible(page);
 
   // The next db has just started, and has taken no memory yet.
-  await standAt(page, 37);
+  await standAt(page, 31.25);
   await expect(full.locator(".overflow")).toBeVisible();
 });
 
@@ -102,7 +102,7 @@ test("a task is measured against its limit, and not against a large node", async
   await expect(page.locator(".gauge")).toHaveCount(0);
 
   await standAt(page, 17);
-  await expect(picture(page, 0).locator(".gauge.killed")).toContainText(/limit 256 MiB\s*300/);
+  await expect(picture(page, 0).locator(".gauge.killed")).toContainText(/limit 256 MiB\s*web\.1: 300/);
   expect(await fullness(picture(page, 0).locator(".gauge"))).toBeCloseTo(300 / 256, 1);
   expect(await fullness(picture(page, 1).locator(".gauge"))).toBeCloseTo(300 / 512, 1);
   await expect(picture(page, 1).locator(".overflow")).toHaveCount(0);

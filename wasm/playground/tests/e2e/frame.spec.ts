@@ -264,7 +264,12 @@ test("the first minute points at its marks, answers each question, and plays at 
     await settled(page);
     await page.locator(".page[data-playing=false]").or(lead).first().waitFor();
   }
-  expect(answers).toEqual(["No request failed.", "No.", "Up to about 15 seconds.", "It joins again, but stays empty."]);
+  expect(answers).toEqual([
+    "No request failed.",
+    "No.",
+    "Noticing takes up to about 15 seconds.",
+    "It joins again, but stays empty.",
+  ]);
 });
 
 test("an own question after the first minute has no expectation and no texts to lose", async ({ page }) => {

@@ -72,7 +72,7 @@ test("a question is answered by the run", async ({ page }) => {
   await expect(page.getByRole("button", { name: /^Three.*came true/ })).toBeVisible();
   await expect(page.getByText("The desired state was still three replicas")).toBeVisible();
   await page.getByRole("button", { name: "Begin the lesson" }).click();
-  await expect(page.getByText("is no longer needed")).toBeVisible();
+  await expect(page.locator(".sentence")).toContainText("is no longer needed");
   await expect(state(page)).toHaveAttribute("data-at", "20000000000");
   await type(page, "docker service rm web");
   await expect(verdict(page)).toContainText("Solved");

@@ -249,7 +249,7 @@ test("on a phone a lesson shows goals, picture and input together", async ({ pag
   await type(page, "docker service scale -d web-alb=4");
   await expect(page.locator(".verdict")).toContainText("Not solved yet");
   const cards = await page.getByRole("article").all();
-  await expect(page.locator(".sentence")).toContainText("web-alb");
+  await expect(page.locator(".sentence")).toContainText("Failed to connect");
   for (const part of [page.locator(".sentence"), ...cards, line(page)]) {
     await expect(part).toBeInViewport({ ratio: 0.99 });
   }

@@ -13,6 +13,7 @@ import {
   open,
   pause,
   remarks,
+  reveal,
   seek,
   settled,
   sheet,
@@ -274,6 +275,8 @@ variants: [{name: 1 replica}, {name: 2 replicas, set: [web.replicas=2]}]
 `;
   await open(page, "#playground@0");
   await drop(page, { "experiment.yaml": experiment });
+  await page.locator(".board").waitFor();
+  await reveal(page);
 
   for (const [name, running] of [
     [/% Nothing goes wrong/, "1 of 1"],
@@ -282,7 +285,7 @@ variants: [{name: 1 replica}, {name: 2 replicas, set: [web.replicas=2]}]
     const outcome = page.getByRole("button", { name }).first();
     await outcome.click();
     await expect(outcome).toHaveAttribute("aria-pressed", "true");
-    await expect(happened(page)).toContainText("lost power");
+    await expect(happened(page)).toContainText("loses power");
     await pause(page);
     await expect(page.locator(".column").first()).toContainText(`${running} running`);
   }

@@ -33,21 +33,21 @@ const folder = new URL("../../../../scenarios/", import.meta.url);
 
 /** What a stop of each experiment has to say, and what its picture then has to show. */
 const HARMS: Record<string, [RegExp, string]> = {
-  "what-if-a-node-dies": [/Requests fail/, ".client.failing"],
-  "what-if-a-worker-dies-during-the-update": [/Requests fail/, ".client.outage"],
-  "what-if-a-zone-is-lost": [/lost their quorum/, "text=no quorum"],
+  "what-if-a-node-dies": [/web is down/, ".client.outage"],
+  "what-if-a-worker-dies-during-the-update": [/shop is down/, ".client.outage"],
+  "what-if-a-zone-is-lost": [/quorum is lost/, "text=no quorum"],
   "what-if-more-tasks-are-updated-at-once": [/web is down/, ".client.failing"],
-  "what-if-nothing-reserves-memory": [/db\.1 failed/, ".task.failed"],
+  "what-if-nothing-reserves-memory": [/db\.1 fails/, ".task.failed"],
   "what-if-the-database-is-pinned": [/left the data/, "text=left behind"],
   "what-if-the-image-is-bad": [/shop is down/, ".client.failing"],
-  "what-if-the-memory-limit-is-too-low": [/web\.1 failed/, ".task.failed"],
+  "what-if-the-memory-limit-is-too-low": [/web\.1 fails/, ".task.failed"],
   "what-if-the-new-version-answers-nobody": [/Requests fail/, ".client.failing"],
   "what-if-the-node-is-drained-first": [/Requests fail/, ".client.failing"],
-  "what-if-the-registry-is-away": [/shop_web\.1 failed/, ".task.failed"],
+  "what-if-the-registry-is-away": [/a tag that no node has/, ".task.failed"],
   "what-if-the-update-has-a-health-check": [/Requests fail/, ".client.failing"],
   "what-if-there-is-no-spare-worker": [/no suitable node/, ".waiting"],
   "what-if-traffic-grows-tenfold": [/Requests fail/, "[data-trouble=overloaded]"],
-  "what-if-two-managers-fail": [/reached no leader/, "text=no quorum"],
+  "what-if-two-managers-fail": [/runs, and fails/, "text=no quorum"],
 };
 
 const LESSON = `title: Racks
@@ -258,11 +258,9 @@ test("a class that guesses sees no consequence, and a remote reveals", async ({ 
   await expect(state(page)).toHaveAttribute("data-at", String(8e9));
   await settled(page);
 
-  // The list of all examples is closed.
-  const menu = page.getByRole("combobox", { name: "Scenario" });
   for (const name of ["Details", "Events", "Script"]) {
     await showSheet(page, name);
-    const shown = (await page.locator(".page").innerText()).replace(await menu.innerText(), "");
+    const shown = await page.locator("main").innerText();
     expect(shown).not.toMatch(/empty|left behind|runs end like|keeps its data\./);
   }
 
@@ -296,7 +294,7 @@ test("the conclusion stands over the harm, and the last press leads to the next 
   await open(page, "#what-if-a-node-dies");
   await counted(page);
   const texts = await walk(page);
-  expect(texts.at(-1)).toMatch(/^Back at \d+ s, where the variants differ most/);
+  expect(texts.at(-1)).toMatch(/^Back at 19\.9 s, where the variants differ most/);
   await expect(page.locator(".column").first().locator(".client.failing")).toBeVisible();
   await expect(page.locator(".plate.bad, .plate.good")).toHaveCount(2);
 

@@ -57,9 +57,9 @@
     return firstToFit([...wordings[kind], count], width * shareOf(piece.bytes) - LABEL_PADDING);
   }
 
-  let account = $derived(
-    [captions[0], ...pieces.map((piece) => `${accountOf(piece)} ${texts.pieces[piece.state]}`.trim())].join(", "),
-  );
+  const fateOf = (piece: Piece) =>
+    piece.state === "held" ? accountOf(piece) : `${accountOf(piece)} ${texts.pieces[piece.state]}`;
+  let account = $derived([captions[0], ...pieces.map(fateOf)].join(", "));
 </script>
 
 <div
