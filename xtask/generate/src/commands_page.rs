@@ -80,7 +80,7 @@ fn write_section(text: &mut String, command: &Command, name: &str, shared: &Shar
         let row = row(argument);
         match argument.get_long() {
             Some(name) if shared.get(name) == Some(&row) => {
-                shared_names.push(format!("`--{name}`"))
+                shared_names.push(format!("`--{name}`"));
             }
             _ => own_rows.push(row),
         }

@@ -202,9 +202,9 @@ pub(super) struct LessonFile {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     any_of: Vec<String>,
     /// Kinds of answers whose verdicts `swarmlab lesson test` accepts, each with the reason:
-    /// `waiting`, `late-mistake`, `fault`, `time-travel`, `other-image`, `missing-line`, `leaving`,
-    /// `detach`, `looking`, `other-command`, `unknown-image`, `broken-check`, `side-effect`,
-    /// `new-swarm`, `other-file`, `slow`.
+    /// `waiting`, `late-mistake`, `fault`, `time-travel`, `other-image`, `missing-line`,
+    /// `other-order`, `leaving`, `detach`, `looking`, `other-command`, `unknown-image`,
+    /// `broken-check`, `side-effect`, `new-swarm`, `other-file`, `slow`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     exempt: BTreeMap<String, String>,
     /// `true`: what `free` does not name has to stay as it was, only well-known images and those
