@@ -213,3 +213,13 @@ fn a_comparison_of_versions_says_that_an_old_proxy_stops_answering() {
         &["Only B is decided by a bug of Docker: old-client-refused"],
     );
 }
+
+#[test]
+fn with_a_node_the_change_engine_still_kills_its_engine() {
+    let project = Project::of(&[("s.yaml", "cluster: {managers: 1, workers: 1}")]);
+    for value in ["worker1", "worker1@10s", "node.role==worker"] {
+        let (output, code) = project.run(&format!("run s.yaml --set engine={value}"));
+        assert_has(&output, &["the engine of worker1 is killed"]);
+        assert_eq!(code, Some(0), "{output}");
+    }
+}

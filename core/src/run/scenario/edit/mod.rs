@@ -342,7 +342,9 @@ impl EditKind {
         let kind = match name {
             "managers" | "cluster.managers" => Self::Count(NodeRole::Manager, parse_count(value)?),
             "workers" | "cluster.workers" => Self::Count(NodeRole::Worker, parse_count(value)?),
-            "engine" | CLUSTER_ENGINE => Self::Engine(parse_engine(value)?, EngineScope::Unstated),
+            "engine" | CLUSTER_ENGINE if name == CLUSTER_ENGINE || !names_nodes(value) => {
+                Self::Engine(parse_engine(value)?, EngineScope::Unstated)
+            }
             ALL_ENGINES => Self::Engine(parse_engine(value)?, EngineScope::All),
             "cluster.image_store" => Self::ImageStore(parse_image_store(value)?),
             "add-worker" => Self::AddWorker(value.to_owned()),
@@ -490,6 +492,14 @@ fn parse_count(value: &str) -> Result<MachineCount, EditError> {
         let example = "a total such as `5`, or `+1` or `-1`";
         EditError::invalid_value(value, "a number of nodes", example)
     })
+}
+
+/// Whether `engine=VALUE` has its other meaning, which is `kill-engine=NODES`.
+fn names_nodes(value: &str) -> bool {
+    let is_meant_as_version = value.starts_with(|it: char| it.is_ascii_digit())
+        || matches!(value, "" | "latest")
+        || value.parse::<EngineRelease>().is_ok();
+    !is_meant_as_version
 }
 
 fn parse_engine(value: &str) -> Result<EngineRelease, EditError> {
