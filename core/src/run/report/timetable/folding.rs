@@ -23,9 +23,9 @@ pub(super) fn fold<'r>(entries: &[TimetableEntry<'r>]) -> Vec<TimetableEntry<'r>
     let mut rows = merge_simultaneous(stories.flat_map(fold_rounds).collect());
     drop_needless_announcements(&mut rows);
 
-    // A stretch has either one row of another kind, or only rows on containers.
+    // A stretch has either one row of another kind, or only rows that can be summed up.
     let mut stretches: Vec<_> = rows
-        .chunk_by(|a, b| a.is_on_containers() && b.is_on_containers())
+        .chunk_by(|a, b| a.can_be_summed_up() && b.can_be_summed_up())
         .map(<[_]>::to_vec)
         .collect();
     sum_up_longest(&mut stretches);
@@ -44,6 +44,11 @@ impl TimetableEntry<'_> {
             self.event,
             TimetableEvent::Container(_) | TimetableEvent::Same(_) | TimetableEvent::MoreChanges(_)
         )
+    }
+
+    /// The row of a loop stays, because it explains the cells that its later rounds change.
+    const fn can_be_summed_up(&self) -> bool {
+        self.is_on_containers() && self.repeat_count == 0
     }
 
     const fn is_part_of_round(&self) -> bool {

@@ -258,6 +258,15 @@ impl Film {
         tasks.into_values().collect()
     }
 
+    /// Whether the managers still wanted a task when they heard of its end.
+    pub(super) fn was_wanted_to_its_end(&self, task: &Task) -> bool {
+        let frames = self.frames.iter();
+        let mut versions = frames.filter_map(|frame| Some(&frame.tasks.get(&task.id)?.1));
+        versions
+            .rfind(|it| it.status.state <= TaskState::Running)
+            .is_none_or(|it| it.desired_state <= TaskState::Running)
+    }
+
     /// Returns the time and the text of each fault and repair.
     pub(super) fn faults(&self) -> impl Iterator<Item = (SimTime, String)> {
         self.run

@@ -148,6 +148,12 @@ fn claims(result: &ExperimentResult) -> Vec<CountedClaim> {
                 continue;
             }
             let sentence = sentence.trim_end_matches(" with any placement");
+            // What the runs cannot tell follows the condition, and so counts all of them.
+            let (total, run_count) = if sentence.starts_with("Cannot tell") {
+                (SEED_COUNT.into(), SEED_COUNT.into())
+            } else {
+                (total, run_count)
+            };
             let counted = sentence.strip_suffix(&format!(" of {total} runs"));
             let (sentence, count) = counted.map_or((sentence, None), |it| tail(it, " in "));
             claims.push(CountedClaim {
@@ -197,7 +203,11 @@ fn printed_answer(result: &ExperimentResult) -> Vec<String> {
 /// Events within a second may share rows, and the rounds of a restart loop have none.
 fn assert_cells_have_texts(rows: &[TimetableRow]) {
     let mut cells: BTreeMap<&String, &TimetableCell> = BTreeMap::new();
-    for row in rows {
+    for (index, row) in rows.iter().enumerate() {
+        // The first event of a folded row can lie among those that share this one.
+        let next = rows.get(index + 1);
+        let next_folded = next.filter(|it| it.kind == TimetableRowKind::Folded);
+
         for (host, cell) in &row.nodes {
             let Some(before) = cells.insert(host, cell) else {
                 continue;
@@ -221,7 +231,8 @@ fn assert_cells_have_texts(rows: &[TimetableRow]) {
                         TimetableRowKind::Effect | TimetableRowKind::Folded
                     );
                     (is_near && (is_named || !is_of_containers))
-                        || (is_named && other.text.contains(" replacement"))
+                        || (is_named
+                            && (other.text.contains(" replacement") || next_folded == Some(other)))
                 };
                 assert!(
                     rows.iter().any(explains),
@@ -275,8 +286,14 @@ fn ending(film: &Film) -> BTreeSet<String> {
     ending
 }
 
-/// A run ends like the shown one if nothing tells them apart, and does not if the answer does.
-fn assert_similar_runs(shown: &ShownRun, films: &BTreeMap<u64, Film>, claims: &[CountedClaim]) {
+/// A run ends like the shown one if nothing tells them apart, and does not if the answer does. The
+/// numbers of the answer say nothing about the runs with another start.
+fn assert_similar_runs(
+    shown: &ShownRun,
+    films: &BTreeMap<u64, Film>,
+    claims: &[CountedClaim],
+    other_start_count: usize,
+) {
     let shown_film = &films[&shown.seed.unwrap()];
     let agrees = |film: &Film, claim: &CountedClaim| {
         sentences::is_true(&claim.sentence, film) == sentences::is_true(&claim.sentence, shown_film)
@@ -304,7 +321,7 @@ fn assert_similar_runs(shown: &ShownRun, films: &BTreeMap<u64, Film>, claims: &[
         .filter(|film| ending(film) == ending(shown_film))
         .count();
     assert!(
-        (equal_count..=alike.len()).contains(&shown.similar_runs),
+        (equal_count..=alike.len() + other_start_count).contains(&shown.similar_runs),
         "{} runs are said to end alike, but {equal_count} to {} do",
         shown.similar_runs,
         alike.len()
@@ -346,7 +363,7 @@ fn assert_report(scenario: &ParsedScenario) -> bool {
         let is_true = sentences::is_true(&sentence, &films[&shown.seed.unwrap()]);
         assert!(is_true, "\"{sentence}\" is not true of the shown run");
     }
-    assert_similar_runs(shown, &films, &claims);
+    assert_similar_runs(shown, &films, &claims, other_start_count);
     claims.iter().any(|it| it.run_count < films.len())
 }
 

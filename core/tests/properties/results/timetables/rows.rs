@@ -31,7 +31,7 @@ const FAULTS: [(&str, &[&str]); 9] = [
         &["stops, and its containers"],
     ),
     ("the engine of {} is killed", &["is killed; its containers"]),
-    ("the engine of {} hangs", &["is frozen"]),
+    ("the engine of {} hangs", &["hangs"]),
     ("the engine of {} continues", &["resumes"]),
     ("a partition cuts off {}", &["cut off from"]),
     ("{} is killed", &["the process of"]),
@@ -48,6 +48,23 @@ const UPDATES: [(&str, UpdateState); 4] = [
         UpdateState::RollbackPaused,
     ),
 ];
+
+/// Turns `the plain containers a and b` into a list of single ones. Tasks can follow in that list,
+/// whose names have a dot and are not cut.
+fn with_single_containers(who: &str) -> String {
+    let Some(list) = who.strip_prefix("the plain containers ") else {
+        return who.to_owned();
+    };
+    let single = |name: &str| {
+        if name.contains('.') && !name.ends_with('…') {
+            name.to_owned()
+        } else {
+            format!("the plain container {name}")
+        }
+    };
+    let singles: Vec<String> = names(list).into_iter().map(single).collect();
+    singles.join(", ")
+}
 
 pub(super) fn is_true(row: &TimetableRow, film: &Film) -> bool {
     let at = row.at_ns;
@@ -84,6 +101,7 @@ impl RowSpan<'_> {
     /// Whether something happens to each of `who` between two frames of the span, and to the last
     /// of them exactly at the row's time.
     fn happens(&self, who: &str, happens: impl Fn(&str, &FilmFrame, &FilmFrame) -> bool) -> bool {
+        let who = &with_single_containers(who);
         let last_time = |name| {
             let pairs = self
                 .frame_pairs()
@@ -271,7 +289,7 @@ impl RowSpan<'_> {
             image.is_none_or(has_start_with)
                 && who
                     .split(" as for ")
-                    .all(|who| holds_for(who, |name| changes(self, name))),
+                    .all(|who| holds_for(&with_single_containers(who), |name| changes(self, name))),
         )
     }
 

@@ -1,7 +1,7 @@
 //! Decides whether a sentence of an answer is true of a film. One that it cannot read is not.
 
 use swarmlab_core::cause::EffectKind;
-use swarmlab_core::model::{TaskState, UpdateState};
+use swarmlab_core::model::{Task, TaskState, UpdateState};
 use swarmlab_core::time::{SECOND, briefly, parse_duration};
 
 use super::film::{Film, FilmFrame};
@@ -66,7 +66,12 @@ pub(super) fn is_true(sentence: &str, film: &Film) -> bool {
         })
         .map(|it| it.message.to_string());
     if let Some([example]) = blanks(sentence, "{} (or much the same)") {
-        return findings.any(|it| without_particulars(&it) == without_particulars(example));
+        // Data that is left behind has several wordings, which all begin with the task.
+        let service = example.split_once('.').map(|(service, _)| service);
+        let is_on_data = example.contains(" volume ");
+        return findings.any(|it| without_particulars(&it) == without_particulars(example))
+            || (is_on_data
+                && service.is_some_and(|it| film.finding("data-left-behind", it).is_some()));
     }
 
     on_steps(sentence, film)
@@ -184,15 +189,29 @@ fn on_failures(sentence: &str, film: &Film) -> Option<bool> {
         "the health check" => None,
         _ => Some(blanks::<1>(manner, "with \"{}\"")?[0]),
     };
-    let is_stated = |err: &str| error.map_or(err.contains("unhealthy"), |it| it == err);
+    // A process that is stopped as unhealthy can exit with 0, and its task then has no error.
+    let was_unhealthy = |task: &Task| {
+        task.spec.container.healthcheck.is_some()
+            && (task.status.state == TaskState::Complete || task.status.err.contains("unhealthy"))
+    };
+    let is_stated = |task: &Task| error.map_or(was_unhealthy(task), |it| *it == *task.status.err);
+
     let slots = film.slots();
     let failed: Vec<_> = slots
         .iter()
         .filter(|slot| slot.service == service)
         .flat_map(|slot| film.tasks_of(slot.name))
-        .filter(|task| !task.status.err.is_empty() && task.status.state > TaskState::Running)
+        .filter(|task| task.status.state > TaskState::Running && film.was_wanted_to_its_end(task))
+        .filter(|task| !task.status.err.is_empty() || was_unhealthy(task))
         .collect();
-    Some(counts(count, failed.len() as u64) && failed.iter().any(|it| is_stated(&it.status.err)))
+
+    // A report does not count the tasks that a fault has ended, which have other errors.
+    let is_certain = |task: &Task| is_stated(task) && !task.status.err.is_empty();
+    let mut possible_counts =
+        failed.iter().filter(|it| is_certain(it)).count().max(1)..=failed.len();
+    Some(
+        failed.iter().any(|it| is_stated(it)) && possible_counts.any(|it| counts(count, it as u64)),
+    )
 }
 
 fn on_tasks(sentence: &str, film: &Film) -> Option<bool> {
