@@ -190,11 +190,10 @@ fn a_headline_answers_what_was_asked_and_no_cure_has_the_mark_of_its_harm() {
 #[test]
 fn a_headline_passes_over_what_all_variants_share() {
     let scenario = parsed(&LESSON.replace("[outage]", "[quorum, outage]"));
-    expect![[r#"
-          ✗ one: web is down for about 15s
-          ✓ two: web stays up
-    "#]]
-    .assert_eq(&headlines(&scenario));
+    assert_eq!(
+        headlines(&scenario),
+        "  ✗ one: web is down for about 15s\n  ✓ two: web stays up\n"
+    );
 }
 
 #[test]
