@@ -69,6 +69,11 @@ pub(crate) fn has_local_data(spec: &TaskSpec, shared: &SharedPaths) -> bool {
         .any(|mount| is_local_data(mount, shared))
 }
 
+/// Whether tasks write to a local volume or to a path of the host, even one that the nodes share.
+pub(crate) fn may_have_local_data(spec: &TaskSpec) -> bool {
+    spec.container.mounts.iter().any(may_be_local_data)
+}
+
 /// Whether a mount keeps what a task writes on the disk of its node.
 pub(crate) fn is_local_data(mount: &Mount, shared: &SharedPaths) -> bool {
     may_be_local_data(mount) && !is_shared_path(mount, shared)

@@ -10,7 +10,7 @@ use crate::run::scenario::{NodeSetup, Scenario};
 use crate::shell::HostShells;
 use crate::state::constraint::{Constraint, Operator, strip_prefix_fold};
 use crate::state::model::{NodeRole, ServiceMode, ServiceSpec};
-use crate::swarm::local_data::may_be_local_data;
+use crate::swarm::local_data::may_have_local_data;
 
 /// Gives the nodes of a generated cluster the hostnames, labels and platforms that the stack files'
 /// constraints require. Returns a description of each assigned value, or an empty list if the files
@@ -131,8 +131,7 @@ impl ServiceNodeConstraints {
         );
         let mut constraints = Self {
             is_single,
-            has_data: spec.task.container.mounts.iter().any(may_be_local_data)
-                && (is_single || !is_spread),
+            has_data: may_have_local_data(&spec.task) && (is_single || !is_spread),
             ..Self::default()
         };
 

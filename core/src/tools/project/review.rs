@@ -20,7 +20,7 @@ use crate::state::context::GapKind;
 use crate::state::engine::WellKnownImage;
 use crate::state::message::finding as message;
 use crate::state::model::{Service, ServiceMode, UpdateOrder};
-use crate::swarm::local_data::{has_local_data, may_be_local_data};
+use crate::swarm::local_data::{has_local_data, may_have_local_data};
 use crate::swarm::{Entrance, Swarm};
 use crate::tools::plan::{self, DeploymentPlan};
 use crate::tools::rehearse::{
@@ -492,13 +492,7 @@ impl<'p> StackReview<'p> {
             // stop-first for its two writers to count as expected.
             FindingKind::TwoWriters => {
                 !self.is_of_deployment
-                    && service
-                        .spec
-                        .task
-                        .container
-                        .mounts
-                        .iter()
-                        .any(may_be_local_data)
+                    && may_have_local_data(&service.spec.task)
                     && finding.lasting_ns > 0
                     && (self.services.contains_key(service.name())
                         || service.spec.update.unwrap_or_default().order == UpdateOrder::StopFirst)

@@ -16,7 +16,7 @@ use crate::state::model::{
     FailureAction, Node, NodeRole, RestartCondition, Service, SpecEdit, SpecRepair, UpdateOrder,
 };
 use crate::swarm::ServiceStatus;
-use crate::swarm::local_data::{has_local_data, may_be_local_data};
+use crate::swarm::local_data::{has_local_data, may_have_local_data};
 use crate::tools::rehearse::{
     database_mount, late_check_ns, matches_name_or_label, may_be_one_off, may_run_twice, replicas,
     zone_keys,
@@ -571,14 +571,9 @@ impl TrialCluster<'_> {
 
 /// Whether a service can take one more replica for good. One with data cannot.
 pub(crate) fn may_get_replica(service: &Service) -> bool {
-    let has_data = service
-        .spec
-        .task
-        .container
-        .mounts
-        .iter()
-        .any(may_be_local_data);
-    may_run_twice(service) && !has_data && !has_database_image(service)
+    may_run_twice(service)
+        && !may_have_local_data(&service.spec.task)
+        && !has_database_image(service)
 }
 
 fn stop_first(service: &Service) -> Option<SpecEdit> {

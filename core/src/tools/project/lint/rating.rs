@@ -23,7 +23,7 @@ use crate::state::context::GapKind;
 use crate::state::message::{finding as message, risk};
 use crate::state::model::{Service, TaskState};
 use crate::swarm::Swarm;
-use crate::swarm::local_data::{has_local_data, may_be_local_data};
+use crate::swarm::local_data::{has_local_data, may_have_local_data};
 use crate::tools::project::stack_edits::mounts_at;
 use crate::tools::project::{MISSING_FILE_PLACEHOLDER, StackReview};
 use crate::tools::rehearse::{
@@ -493,13 +493,7 @@ impl StackRating<'_> {
             FindingKind::SharedData => finding.has_detail(&FindingDetail::AssumesSharedPath),
             // The missing file may have a variable that moves the data into a mount.
             FindingKind::NoVolume => {
-                service
-                    .spec
-                    .task
-                    .container
-                    .mounts
-                    .iter()
-                    .any(may_be_local_data)
+                may_have_local_data(&service.spec.task)
                     && self.review.lacks_env_file(service.name())
             }
             FindingKind::Exits => doubts::may_need_no_password(service),
