@@ -88,6 +88,10 @@ fn the_line_on_the_swarm_names_the_version() {
     for (options, versions) in [
         ("--vary crash=worker1", "28.2.2."),
         ("--vary crash=worker1 --engine 29", "29.7.2."),
+        (
+            "--vary crash=worker1 --engine 30",
+            "30.0.0 (simulated as 29.7.2).",
+        ),
         ("--vary engine=28,29", "28.2.2 or 29.7.2."),
     ] {
         let output = project.words(&format!("run --seeds 1 {options}"));

@@ -143,9 +143,19 @@ impl ParsedScenario {
 
         match Vec::from_iter(versions)[..] {
             [] => self.engine_version_of(self.first_manager()),
-            [only] => only.to_string(),
-            [oldest, newest] => format!("{oldest} and {newest}"),
-            [oldest, .., newest] => format!("{oldest} to {newest}"),
+            [only] => describe_newest(only),
+            [oldest, newest] => format!("{oldest} and {}", describe_newest(newest)),
+            [oldest, .., newest] => format!("{oldest} to {}", describe_newest(newest)),
         }
+    }
+}
+
+/// Names a version, and says so if the model knows nothing about it.
+fn describe_newest(version: EngineVersion) -> String {
+    let known = EngineVersion::DOCKER_29;
+    if version > known {
+        format!("{version} (simulated as {known})")
+    } else {
+        version.to_string()
     }
 }

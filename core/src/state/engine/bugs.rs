@@ -13,6 +13,11 @@ use crate::state::model::NodeDescription;
 pub(crate) struct EngineVersion(pub(crate) [u32; 3]);
 
 impl EngineVersion {
+    /// The version that `--engine 28` chooses.
+    pub(crate) const DOCKER_28: Self = Self([28, 2, 2]);
+    /// The version that `--engine 29` chooses. Nothing is known about later ones.
+    pub(crate) const DOCKER_29: Self = Self([29, 7, 2]);
+
     /// Reads the numbers at the start of `28.5.2+dfsg4`. Missing ones are 0.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let dotted = text

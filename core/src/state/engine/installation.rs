@@ -49,9 +49,6 @@ impl ImageBackend {
 pub struct EngineRelease(EngineVersion);
 
 impl EngineRelease {
-    const DOCKER_28: Self = Self(EngineVersion([28, 2, 2]));
-    const DOCKER_29: Self = Self(EngineVersion([29, 7, 2]));
-
     /// The image store of a fresh install.
     pub(crate) fn image_store(self) -> ImageBackend {
         if self.0 >= EngineVersion([29, 0, 0]) {
@@ -89,8 +86,8 @@ impl FromStr for EngineRelease {
 
     fn from_str(text: &str) -> Result<Self, InvalidEngine> {
         match text {
-            "28" => return Ok(Self::DOCKER_28),
-            "29" => return Ok(Self::DOCKER_29),
+            "28" => return Ok(Self(EngineVersion::DOCKER_28)),
+            "29" => return Ok(Self(EngineVersion::DOCKER_29)),
             _ => {}
         }
 

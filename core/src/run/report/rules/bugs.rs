@@ -10,9 +10,6 @@ use crate::state::engine::bugs::{EngineBug, EngineVersion};
 use crate::state::request_stats::Cause;
 use crate::swarm::Swarm;
 
-/// The versions that `--engine 28` and `--engine 29` choose.
-const CHOOSABLE: [EngineVersion; 2] = [EngineVersion([28, 2, 2]), EngineVersion([29, 7, 2])];
-
 /// Returns the bugs that have changed a run which has ended. A wait that was over by `since` does
 /// not count.
 pub(crate) fn deciding_bugs(
@@ -63,7 +60,8 @@ pub(crate) fn description(bug: EngineBug) -> String {
 
 /// Says which versions lack a bug, with the options that try one.
 pub(crate) fn remedy(bug: EngineBug) -> String {
-    let Some(version) = CHOOSABLE.into_iter().find(|&it| !bug.is_in(it)) else {
+    let choosable = [EngineVersion::DOCKER_28, EngineVersion::DOCKER_29];
+    let Some(version) = choosable.into_iter().find(|&it| !bug.is_in(it)) else {
         return "No known version fixes it.".to_owned();
     };
 
