@@ -21,7 +21,7 @@ pub use check::{check_each_way, check_path, run_main_job};
 /// How often a long step shows that it is still at work.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
 /// The memory that the builds for browsers and for this machine need together, with a margin.
-const TWO_BUILDS_BYTES: u64 = 10 << 30;
+const TWO_BUILDS_BYTES: u64 = 8 << 30;
 
 /// Build the playground, and install the program with it
 #[derive(clap::Args, Debug)]
