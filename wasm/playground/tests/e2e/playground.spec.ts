@@ -408,6 +408,9 @@ test("work is kept, and no other scenario takes its place", async ({ page }) => 
   await open(page);
   const own = page.getByRole("option", { name: /^One manager, two workers, / });
   await page.getByRole("combobox", { name: "Scenario" }).selectOption(await own.getAttribute("value"));
+  // The work opens at the moment at which it was left, which may be before the line has had its effect.
+  await expect(page.getByText("web-alb").first()).toBeVisible();
+  await seek(page, 30);
   await expect(page.getByText("2 of 2 running")).toBeVisible();
 });
 
