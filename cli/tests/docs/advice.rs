@@ -79,7 +79,12 @@ fn words(line: &str) -> Arguments {
 fn advice_in(report: &str) -> BTreeSet<Advice> {
     // Text in backticks may be wrapped.
     let unwrapped = report.split_whitespace().collect::<Vec<_>>().join(" ");
-    let in_backticks = unwrapped.split('`').skip(1).step_by(2);
+    let parts: Vec<&str> = unwrapped.split('`').collect();
+    // An option that the reader should leave out is no advice to add it.
+    let in_backticks = parts
+        .chunks_exact(2)
+        .filter(|pair| !pair[0].ends_with("without "))
+        .map(|pair| pair[1]);
 
     let changes = report
         .lines()
