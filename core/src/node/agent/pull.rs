@@ -144,7 +144,9 @@ fn check_exists(context: &Context, reference: &str) -> Result<(), PullError> {
     let lacks_only_tag = if super::inventory::is_unknown_image(context, reference) {
         has_repository(context, reference)
     } else if is_missing(settings, reference) {
+        let is_declared_for_tag = settings.images.contains_key(&familiar(reference));
         declared_image(settings, reference).is_none_or(|it| !it.missing)
+            || (is_declared_for_tag && WellKnownImage::of(reference).is_some())
     } else {
         return Ok(());
     };
