@@ -283,7 +283,7 @@ impl Subject {
 
         let parsed = batch::parse_varied(text, &name, author, overrides, varied, color)?;
         if let (Some(project), Some((_, scenario))) = (&mut sources.project, &parsed) {
-            project.follow_engine_of(scenario);
+            project.follow_played(scenario);
         }
         Ok(parsed.map(|(input, scenario)| Self {
             input,

@@ -113,7 +113,7 @@ impl StackProject {
         }
 
         self.node_source = Some(source);
-        self.follow_engine_of(&cluster);
+        self.follow_played(&cluster);
         Ok(cluster)
     }
 
@@ -122,13 +122,13 @@ impl StackProject {
         self.engine = Some(choice);
     }
 
-    /// Takes the version of Docker from the scenario that is played, where a setting may have
-    /// changed it, and describes a generated cluster with it.
-    pub fn follow_engine_of(&mut self, scenario: &ParsedScenario) {
+    /// Takes the version of Docker and the description of a generated cluster from the scenario
+    /// that is played, where settings may have changed them.
+    pub fn follow_played(&mut self, scenario: &ParsedScenario) {
         self.engine = scenario.engines.choice;
         if let Some(source) = &self.node_source {
             let engines = scenario.describe_engines();
-            self.made_up = Some(describe_nodes(&self.generated_nodes, &engines, source));
+            self.made_up = Some(describe_nodes(&scenario.nodes, &engines, source));
         }
     }
 
