@@ -3799,7 +3799,7 @@ export interface MessageArgs {
    * @example {sentence} in {count} of {runs} runs */
   "answer.in_runs": { sentence: Message; count: number; runs: number };
   /** The variants have the same outcomes.
-   * @example The variants do not differ */
+   * @example The variants have the same outcome */
   "answer.no_difference": Record<never, never>;
   /** The variants differ no more than the runs of a single one do.
    * @example The variants differ only by chance */
@@ -3853,7 +3853,7 @@ export interface MessageArgs {
    * @example the {count?node|nodes} affected at {at_ns} */
   "answer.nodes_affected_at": { count: number; at_ns: number };
   /** The tasks of nodes before the first event.
-   * @example {nodes} {count?has|have} {tasks} */
+   * @example {nodes} {count?has|together have} {tasks} */
   "answer.nodes_have": { nodes: Message; count: number; tasks: Message };
   /** The services that have no task on nodes before the first event.
    * @example {nodes} {count?does|do} not have {services} */

@@ -221,9 +221,9 @@ variants: [{name: a}, {name: b, set: [slow-image=30s]}]";
     expect_test::expect![[r#"
         What happens?
 
-          ! a: The variants do not differ. web stays up.
+          ! a: The variants have the same outcome. web stays up.
               In 2 of 20 runs: The expectation "manager1: tasks 1" fails. (`--replay 'a#11'`)
-          ! b: The variants do not differ. web stays up.
+          ! b: The variants have the same outcome. web stays up.
               In 2 of 20 runs: The expectation "manager1: tasks 1" fails. (`--replay 'b#11'`)
 
         The swarm has 1 manager, 1 worker and 1 replica of web, on Docker 28.2.2.

@@ -36,7 +36,9 @@ fn the_node_that_fails_has_a_task() {
 fn a_harm_of_every_placement_is_not_limited_by_the_condition() {
     ask(
         "--nodes 3+2 --if 'crash manager1+manager2'",
-        &["✗ The quorum is lost with any placement.*The rest holds if manager1 and manager2 have"],
+        &[
+            "✗ The quorum is lost with any placement.*The rest holds if manager1 and manager2 together have",
+        ],
         "",
     );
 }
@@ -62,7 +64,7 @@ volumes: {files: {}}";
 fn variants_with_other_gaps_are_not_said_to_be_the_same() {
     let text = report("-q --vary engine=28,29 --if 'reboot worker1'");
     assert!(text.contains("33s"), "{text}");
-    assert!(!text.contains("do not differ"), "{text}");
+    assert!(!text.contains("have the same outcome"), "{text}");
 }
 
 #[test]
@@ -201,9 +203,21 @@ fn clients_are_assumed_to_follow_a_port_in_host_mode() {
 }
 
 #[test]
+fn the_generated_cluster_is_described_as_it_was_set() {
+    let command = "run wiki.yml --seeds 1 --set managers=1 --set workers=4 --if 'crash worker1'";
+    let (_, notes) = outputs(&[("wiki.yml", WIKI)], command);
+    assert!(notes.contains("1 manager and 4 workers"), "{notes}");
+}
+
+#[test]
 fn a_line_cannot_pull_what_the_shell_cannot() {
     let update = "--if 'docker service update -d --image nginx:nosuchtag web'";
     shows(update, &["No such image: nginx:nosuchtag"]);
+    // Docker 29 gives the registry's reason, and the repository exists.
+    shows(
+        &format!("{update} --engine 29"),
+        &["failed to resolve reference"],
+    );
     // The user has described the image, so it exists.
     assert!(
         !report(&format!(

@@ -15,7 +15,7 @@ messages! {
     /// A sentence that is only true of some runs.
     in_runs(sentence: Message, count: u64, runs: u64) = "{sentence} in {count} of {runs} runs";
     /// The variants have the same outcomes.
-    no_difference() = "The variants do not differ";
+    no_difference() = "The variants have the same outcome";
     /// The variants differ no more than the runs of a single one do.
     only_chance() = "The variants differ only by chance";
     /// A variant has an invalid command, or a change that could not be made.
@@ -53,7 +53,7 @@ messages! {
     /// The nodes that one of several events strikes, among which chance decides.
     nodes_affected_at(count: u64, at_ns: Duration) = "the {count?node|nodes} affected at {at_ns}";
     /// The tasks of nodes before the first event.
-    nodes_have(nodes: Message, count: u64, tasks: Message) = "{nodes} {count?has|have} {tasks}";
+    nodes_have(nodes: Message, count: u64, tasks: Message) = "{nodes} {count?has|together have} {tasks}";
     /// The services that have no task on nodes before the first event.
     nodes_lack(nodes: Message, count: u64, services: Message) = "{nodes} {count?does|do} not have {services}";
     /// What nodes have, and the services that they lack.

@@ -235,6 +235,6 @@ proptest! {
             prop_assert!(result.rows.iter().any(|it| it.gap >= OutcomeGap::Small), "{listed:#?}\n{result}");
             prop_assert!(!has_one_answer, "{listed:#?}\n{result}");
         }
-        prop_assert!(a != b || has_one_answer && ["do not differ", "Cannot tell"].iter().any(|it| result.to_string().contains(it)), "{result}");
+        prop_assert!(a != b || has_one_answer && ["have the same outcome", "Cannot tell"].iter().any(|it| result.to_string().contains(it)), "{result}");
     }
 }

@@ -1223,7 +1223,7 @@ export const ko: Wording<OwnCode> = {
   "answer.nothing_measured_here": ({ topic }) => `${code(topic)} 관련 내용은 다른 실행에만 있음`,
   "answer.go_with_nodes": ({ tasks }) =>
     `${say(tasks)} 교체되지 않음 (글로벌 서비스는 쓸 수 있는 노드마다 하나씩만 둠)`,
-  "answer.no_difference": () => "변형 사이에 차이 없음",
+  "answer.no_difference": () => "모든 변형의 결과가 같음",
   "answer.only_chance": () => "우연에 따른 차이만 있음",
   "experiment.failed_of": ({ service }) => `${service} 실패한 태스크`,
   "experiment.by_health_check": () => "헬스 체크 실패",
