@@ -160,7 +160,9 @@ impl<'s> SwarmCauseIndex<'s> {
     /// Returns the failures or commands that had stopped a task by the time `by`. Returns `None` if
     /// there were none, which means that the task ended by itself.
     fn why_stopped(&self, life: &TaskLifecycle<'s>, by: SimTime) -> Option<Vec<Trigger<'s>>> {
-        let since = life.assigned_at().unwrap_or(SimTime::MAX);
+        // A task that has run after a failure of its node has outlived that failure.
+        let ran_at = life.ran_at().filter(|at| *at <= by);
+        let since = ran_at.or(life.assigned_at()).unwrap_or(SimTime::MAX);
         let node_fault = self
             .fatal_setback_between(life.node, since, by)
             .map(Trigger::from);

@@ -62,6 +62,22 @@ fn a_power_loss_costs_the_heartbeat_timeout_and_the_restart_delay() {
 }
 
 #[test]
+fn a_power_loss_before_a_task_has_started_is_not_the_cause_of_its_exit() {
+    let run = play(
+        "--constraint node.hostname==worker1 --restart-delay 10s leaky
+- {at: 33s, crash: worker1}
+- {at: 34s, recover: worker1}",
+    );
+    let last = causes::of(&run).into_iter().max_by_key(|it| it.from_ns);
+    let told = last.expect("web was down").to_string();
+    assert!(
+        told.contains("because web.1 exited with code 3 at 1m"),
+        "{told}"
+    );
+    assert!(!told.contains("lost power"), "{told}");
+}
+
+#[test]
 fn a_later_step_is_not_the_cause_of_a_drain() {
     check(
         "-p 80:80 nginx
