@@ -124,11 +124,14 @@ proptest! {
         let first = strategies::run(&plan, settings.clone());
         let second = strategies::run(&plan, settings.clone());
         prop_assert_eq!(first.fingerprint(), second.fingerprint());
-        // With ties broken by name, the seed only affects ID texts, which are not part of the
-        // trace.
+        // With ties broken by name, the seed only affects ID texts. The trace has one only in
+        // Docker's error for a port that is taken.
         if settings.ties == Ties::ByName {
-            let other = Settings { seed: settings.seed ^ 1, ..settings };
-            prop_assert_eq!(first.fingerprint(), strategies::run(&plan, other).fingerprint());
+            let mut other = strategies::run(&plan, Settings { seed: settings.seed ^ 1, ..settings });
+            let is_same = first.fingerprint() == other.fingerprint();
+            let mut records = other.kernel.trace.take_records().into_iter();
+            let is_explained = is_same || records.any(|it| format!("{it:?}").contains("port is already allocated"));
+            prop_assert!(is_explained);
         }
     }
 }

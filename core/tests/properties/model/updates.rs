@@ -293,16 +293,15 @@ proptest! {
         prop_assert!(!is_paused || is_told(StallKind::Stopped), "{story}");
         // If nothing happens any more, the service is as wanted, or the reason is reported.
         let store = &run.swarm().kernel.store;
-        let tasks = store.tasks_of_service(service.id);
-        let right = tasks.filter(|task| {
-            task.status.state == TaskState::Running
-                && task.desired_state <= TaskState::Running
-                && task.spec.container == service.spec.task.container
-        });
+        let running: Vec<_> = store
+            .tasks_of_service(service.id)
+            .filter(|task| task.status.state == TaskState::Running && task.desired_state <= TaskState::Running)
+            .collect();
+        let are_current = running.iter().all(|task| task.spec.container == service.spec.task.container);
         if let ServiceMode::Replicated { replicas } = service.spec.mode
             && run.is_quiet()
         {
-            let is_right = right.count() as u64 == replicas && has_ended && !is_paused;
+            let is_right = running.len() as u64 == replicas && are_current && has_ended && !is_paused;
             prop_assert_eq!(is_right, stalls.is_empty(), "{:?}\n{}", stalls, story);
         }
         // The same seed gives the same run.

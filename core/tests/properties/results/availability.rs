@@ -9,10 +9,12 @@ use proptest::sample::{select, subsequence};
 use swarmlab_core::availability::uptime::{self, ServiceUptime};
 use swarmlab_core::cause::{CauseChain, EffectKind};
 use swarmlab_core::context::RecordKind;
+use swarmlab_core::model::TaskState;
 use swarmlab_core::report::finding::causes;
 use swarmlab_core::request_stats::{Cause, Interval, RequestResult};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
+use swarmlab_core::store::{Change, Delta};
 use swarmlab_core::time::{MILLISECOND, SECOND, SimTime};
 
 use crate::cases;
@@ -243,6 +245,26 @@ fn is_up(web: &ServiceUptime, from: SimTime, until: SimTime) -> bool {
         && outages.all(|it| until <= it.from_ns || it.until_ns.is_some_and(|end| end <= from))
 }
 
+/// Whether one task starts at the very instant at which another fails. The service is up throughout,
+/// but gossip can bring the end to a node before the start.
+fn has_handover(run: &Simulation, from: SimTime, until: SimTime) -> bool {
+    let times_of = |state: TaskState| -> Vec<SimTime> {
+        let records = run
+            .records()
+            .iter()
+            .filter(|it| (from..until).contains(&it.at));
+        let changes = records.filter(|record| {
+            matches!(&record.what, RecordKind::Change(Change::Task(Delta::Updated { old, new }))
+                if old.status.state != state && new.status.state == state)
+        });
+        changes.map(|record| record.at).collect()
+    };
+    let starts = times_of(TaskState::Running);
+    times_of(TaskState::Failed)
+        .iter()
+        .any(|at| starts.contains(at))
+}
+
 proptest! {
     #![proptest_config(cases(400))]
 
@@ -286,7 +308,8 @@ proptest! {
             if is_up(web, before, after) && !story.may_lose_gossip(web, &answered, from) {
                 prop_assert!(answered.iter().any(|at| (from..until).contains(at)), "nobody answers at {from}: {web:?}");
                 let own = intervals.iter().filter(|it| it.client == 0 && it.from_ns == from && !is_host_mode);
-                prop_assert!(own.flat_map(|it| &it.causes).all(|(cause, _)| *cause != Cause::NoTask), "at {from}");
+                let finds_task = own.flat_map(|it| &it.causes).all(|(cause, _)| *cause != Cause::NoTask);
+                prop_assert!(finds_task || has_handover(&run, before, until), "at {from}");
             }
         }
     }
