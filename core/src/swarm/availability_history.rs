@@ -43,7 +43,7 @@ pub(crate) struct ServiceHistory {
     /// Whether the first available task is in one of `delayed_slots`.
     pub(crate) has_delayed_start: bool,
     /// While the service starts: the slots in which a task has failed, was shut down or cut off, or
-    /// found no node. If all that has happened is that one task was shut down, a slot has that task.
+    /// found no node. A slot has its first task if that was only shut down, and so may still start.
     delayed_slots: FlatMap<SlotKey, Option<TaskId>>,
     /// Whether any task has been available.
     pub(crate) has_started: bool,
@@ -311,9 +311,10 @@ impl AvailabilityHistory {
         if is_setback && history.is_starting() {
             self.uncounted.push(service);
             let slots = &mut Arc::make_mut(history).delayed_slots;
-            let is_only_given_up =
-                task.status.err.is_empty() && !slots.contains_key(&task.slot_key());
-            slots.insert(task.slot_key(), is_only_given_up.then_some(task.id));
+            let first_task = slots.entry(task.slot_key()).or_insert(Some(task.id));
+            if *first_task == Some(task.id) && !task.status.err.is_empty() {
+                *first_task = None;
+            }
         }
 
         if let slot @ SlotKey::Node(node) = task.slot_key() {
