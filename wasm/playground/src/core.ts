@@ -3834,12 +3834,9 @@ export interface MessageArgs {
   /** The start for which an answer holds, with the number of runs that have it.
    * @example That is if {condition}, as in {count} of {runs} runs */
   "answer.that_is_if": { condition: Message; count: number; runs: number };
-  /** The start for which an answer holds, apart from its harms that every placement has.
-   * @example The rest holds if {condition}, as in {count} of {runs} runs */
-  "answer.rest_holds_if": { condition: Message; count: number; runs: number };
-  /** A harm that does not depend on the condition of its answer.
-   * @example {sentence} with any placement */
-  "answer.with_any_placement": { sentence: Message };
+  /** The part of an answer that holds for one start, after the harms that every start has.
+   * @example If {condition}, as in {count} of {runs} runs: {sentences} */
+  "answer.if_start": { condition: Message; count: number; runs: number; sentences: Message };
   /** Two clauses of a condition.
    * @example {first}, and {second} */
   "answer.and_also": { first: Message; second: Message };
@@ -3888,9 +3885,12 @@ export interface MessageArgs {
   /** Two or more possible harms.
    * @example {first}; {rest} */
   "answer.harms": { first: Message; rest: Message };
-  /** Services lose their data in some runs, or leave it behind.
-   * @example the data of {services} can be lost or left behind */
+  /** Services lose their data in some runs.
+   * @example the data of {services} can be lost */
   "answer.can_lose_data": { services: Message };
+  /** Services start on another node without their data in some runs.
+   * @example the data of {services} can be left behind */
+  "answer.can_leave_data": { services: Message };
   /** Services do not come back in some runs.
    * @example {services} can stay down */
   "answer.can_stay_down": { services: Message };
@@ -3898,8 +3898,8 @@ export interface MessageArgs {
    * @example the quorum can be lost */
   "answer.can_lose_quorum": Record<never, never>;
   /** Services have an outage in some runs.
-   * @example {services} can be down for a while */
-  "answer.can_be_down": { services: Message };
+   * @example {services} can be down for up to {longest} */
+  "answer.can_be_down": { services: Message; longest: Message };
   /** Services end with too few tasks in some runs.
    * @example {services} can end with too few replicas */
   "answer.can_lack_replicas": { services: Message };
@@ -3969,6 +3969,9 @@ export interface MessageArgs {
   /** A service with one replica still has two containers at the end.
    * @example {services} {count?ends|end} with two containers */
   "answer.end_twice": { services: Message; count: number };
+  /** The two containers of a replica have the same volume or path.
+   * @example {sentence}, which write to the same data */
+  "answer.with_shared_data": { sentence: Message };
   /** What has become of the volumes of services.
    * @example The data of {services} is {state} */
   "answer.data_is": { services: Message; state: Message };
@@ -5037,6 +5040,9 @@ export interface MessageArgs {
   /** A start that has waited for the restart delay.
    * @example {start}, after the restart delay */
   "timetable.after_delay": { start: Message };
+  /** A replacement has waited for its image or its networks, far beyond the restart delay.
+   * @example {start}, after a long time in the state Preparing */
+  "timetable.after_preparation": { start: Message };
   /** A start of a process that listens on a port that nothing leads to.
    * @example {start}, but nothing listens on the target port */
   "timetable.on_wrong_port": { start: Message };
@@ -5103,6 +5109,9 @@ export interface MessageArgs {
   /** Rows on tasks are left out, and the last start among them has this image.
    * @example more happens to {tasks}; a task starts with {image} */
   "timetable.more_with_image": { tasks: Message; image: string };
+  /** Later rounds of a restart loop have changed which containers run.
+   * @example {tasks} {count?keeps|keep} restarting */
+  "timetable.keep_restarting": { tasks: Message; count: number };
   /** The rest of a long timetable is left out.
    * @example … (cut: {count} more rows) */
   "timetable.cut": { count: number };
@@ -5364,8 +5373,7 @@ type LaterMessageCode =
   | "answer.in_those_runs"
   | "answer.in_some_of_those_runs"
   | "answer.that_is_if"
-  | "answer.rest_holds_if"
-  | "answer.with_any_placement"
+  | "answer.if_start"
   | "answer.and_also"
   | "answer.and"
   | "answer.affected_nodes"
@@ -5383,6 +5391,7 @@ type LaterMessageCode =
   | "answer.with_other_placements"
   | "answer.harms"
   | "answer.can_lose_data"
+  | "answer.can_leave_data"
   | "answer.can_stay_down"
   | "answer.can_lose_quorum"
   | "answer.can_be_down"
@@ -5393,6 +5402,7 @@ type LaterMessageCode =
   | "answer.requests_can_fail"
   | "answer.can_go_wrong"
   | "answer.every_service_stays_up"
+  | "answer.with_shared_data"
   | "answer.rollback_does"
   | "answer.leader_by_chance"
   | "answer.outage_without_requests"
@@ -5702,6 +5712,7 @@ type LaterMessageCode =
   | "timetable.with_image"
   | "timetable.on_host"
   | "timetable.after_delay"
+  | "timetable.after_preparation"
   | "timetable.on_wrong_port"
   | "timetable.pass_checks"
   | "timetable.listen"
@@ -5724,6 +5735,7 @@ type LaterMessageCode =
   | "timetable.same_as"
   | "timetable.more"
   | "timetable.more_with_image"
+  | "timetable.keep_restarting"
   | "timetable.cut"
   | "timetable.end_unknown"
   | "timetable.clauses"

@@ -58,9 +58,6 @@ fn a_count_is_a_total_and_the_report_names_the_machines() {
               In 1 of 3 runs: The tasks of web are spread 2 in a, 1 in b. (`--replay 'workers=5#3'`)
 
             Each variant has 3 runs. `--replay 'workers=3#1'` has every event.
-
-            Notes:
-              `cluster.workers=3` changes nothing: the scenario says so already
         "#]],
     );
     assert_eq!(

@@ -36,9 +36,7 @@ fn the_node_that_fails_has_a_task() {
 fn a_harm_of_every_placement_is_not_limited_by_the_condition() {
     ask(
         "--nodes 3+2 --if 'crash manager1+manager2'",
-        &[
-            "✗ The quorum is lost with any placement.*The rest holds if manager1 and manager2 together have",
-        ],
+        &["✗ The quorum is lost.*If manager1 and manager2 together have * of 10 runs: "],
         "",
     );
 }
@@ -55,8 +53,86 @@ volumes: {files: {}}";
     assert!(out.contains("! The data of files is left behind."), "{out}");
     assert!(out.contains("That is if worker1 has only files"), "{out}");
     assert!(
-        out.contains("with another placement, jobs and web can be down for a while."),
+        out.contains("with another placement, jobs and web can be down for up to 21s."),
         "{out}"
+    );
+}
+
+#[test]
+fn a_condition_is_left_out_if_no_sentence_depends_on_it() {
+    let text = report(
+        "-q --nodes 1+2 --set web.constraint=node.role==worker --set web.replicas=4 \
+         --set web.max-per-node=2 --if 'crash worker1'",
+    );
+    assert!(text.contains("✗ web ends with 2/4 replicas."), "{text}");
+    assert!(!text.contains("as in"), "{text}");
+}
+
+#[test]
+fn other_placements_have_their_own_fate_of_the_data_and_their_longer_outage() {
+    let (out, _) = outputs(
+        &[],
+        "run -q --set web.replicas=1 --set web.mount=src=data,dst=/data \
+         --if 'crash node-of:web.1; tick 60s; recover node-of:web.1'",
+    );
+    for words in [
+        "web is down for 15s to 20s.",
+        "That is if the affected node is a worker",
+        "the data of web can be left behind;",
+        "web can be down for up to 1m33s.",
+        "In some of the runs, a bug of Docker has a part: gossip-sync-waits",
+    ] {
+        assert!(out.contains(words), "{words}\n{out}");
+    }
+    // Only the runs with another placement lose a manager.
+    assert!(!out.contains("The quorum is kept"), "{out}");
+}
+
+#[test]
+fn the_rule_on_volumes_is_not_said_of_a_path_of_the_host() {
+    let (out, _) = outputs(
+        &[("wiki.yml", WIKI)],
+        "run wiki.yml --if 'crash node-of:db.1'",
+    );
+    assert!(out.contains("The data of db is left behind."), "{out}");
+    assert!(!out.contains("A local volume stays"), "{out}");
+}
+
+#[test]
+fn heartbeats_decide_nothing_when_a_drained_node_reboots() {
+    let text = report("--if 'drain worker1; reboot worker1; activate worker1'");
+    assert!(text.contains("Running tasks do not move"), "{text}");
+    assert!(!text.contains("heartbeats"), "{text}");
+    assert!(report("--if '@worker1 reboot'").contains("heartbeats"));
+}
+
+#[test]
+fn a_long_pull_is_not_blamed_on_the_restart_delay() {
+    let (out, _) = outputs(
+        &[],
+        "run --set web.replicas=1 --set web.constraint=node.role==worker \
+         --set images.nginx.size=1GiB --if 'crash node-of:web.1'",
+    );
+    assert!(out.contains("after a long time in the"), "{out}");
+    assert!(!out.contains("after the restart"), "{out}");
+}
+
+#[test]
+fn a_container_on_a_removed_node_counts_while_it_answers() {
+    ask(
+        "--nodes 1+2 --measure tasks \
+         --if 'docker node rm -f worker2; tick 20s; docker service scale web=1'",
+        &["web ends with 2/1 replicas"],
+        "",
+    );
+}
+
+#[test]
+fn a_replacement_can_stop_unnoticed_too() {
+    ask(
+        "--nodes 1+1 --if 'crash worker1; tick 60s; recover worker1; tick 60s; crash manager1'",
+        &["All 3 tasks of web stop unnoticed, and are not replaced."],
+        "",
     );
 }
 
@@ -169,6 +245,11 @@ fn two_databases_on_a_shared_path_write_to_the_same_files() {
     ];
     let (out, _) = outputs(&files, "run wiki.yml --set partition=node-of:db.1");
     assert!(out.contains("/srv/wiki/db"), "{out}");
+
+    let question = "run -q wiki.yml --if 'partition node-of:db.1; tick 60s; heal'";
+    let (out, _) = outputs(&files, question);
+    assert!(out.contains("db has two containers for "), "{out}");
+    assert!(out.contains(", which write to the same data."), "{out}");
 }
 
 #[test]

@@ -115,11 +115,11 @@ pub(crate) struct LeaderGap<'s> {
 
 /// The end of a task, as the managers have learnt of it.
 #[derive(Clone, Copy)]
-pub(super) struct ReportedTaskEnd<'s> {
-    pub(super) at: SimTime,
-    pub(super) state: TaskState,
+pub(crate) struct ReportedTaskEnd<'s> {
+    pub(crate) at: SimTime,
+    pub(crate) state: TaskState,
     /// Docker's error; empty if there was none.
-    pub(super) error: &'s str,
+    pub(crate) error: &'s str,
 }
 
 /// A moment at which a task became available, or ceased to be.
@@ -213,7 +213,7 @@ impl<'s> TaskLifecycle<'s> {
         self.unwanted().map(|(_, reason)| reason)
     }
 
-    pub(super) fn end(&self) -> Option<ReportedTaskEnd<'s>> {
+    pub(crate) fn end(&self) -> Option<ReportedTaskEnd<'s>> {
         self.events.iter().find_map(|&(at, event)| match event {
             TaskEvent::Ended(state, error) => Some(ReportedTaskEnd {
                 at,

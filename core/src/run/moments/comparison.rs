@@ -253,9 +253,12 @@ impl<'m> EndComparison<'m> {
             return true;
         }
 
-        let ends = tasks
-            .iter()
-            .filter(|task| task.exit_state().is_some() && task.last.created.spec == newest.spec);
+        // The managers may have shut a task down before they heard of its end.
+        let ends = tasks.iter().filter(|task| {
+            let has_exited = task.exit_state().is_some()
+                || (task.ended.is_some() && self.moments.has_ended_by_itself(task));
+            has_exited && task.last.created.spec == newest.spec
+        });
         ends.count() >= 2 && self.looping.iter().any(|(other, _)| *other == service)
     }
 
@@ -320,7 +323,11 @@ impl<'m> EndComparison<'m> {
     /// replacement of its old one.
     fn fate_with_new_task(&self, slot: &ComparedSlot<'_>, new: &TaskMoments<'_>) -> TaskFate {
         let is_placed = new.placed.is_some();
+        let has_stopped = new.process_started.is_some() && !new.still_runs();
         match slot.old {
+            _ if has_stopped && !slot.old.is_some_and(TaskMoments::still_runs) => {
+                TaskFate::StoppedUnnoticed
+            }
             None if is_placed => TaskFate::Added,
             None if new.last.listing.state == TaskState::New => TaskFate::Unallocated,
             None => TaskFate::Pending,

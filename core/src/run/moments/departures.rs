@@ -1,8 +1,9 @@
 //! Which tasks of a service have failed, or were replaced or removed, during a run.
 
 use super::{RunMoments, TaskMoments};
-use crate::run::cause::triggers::{Trigger, TriggerKind};
-use crate::state::model::Service;
+use crate::base::collections::StableSort as _;
+use crate::run::cause::triggers::TriggerKind;
+use crate::state::model::{Service, TaskState};
 use crate::swarm::cause_log::ShutdownReason;
 
 /// The tasks that a service no longer has.
@@ -15,17 +16,34 @@ pub(crate) struct DepartedTasks<'m> {
 }
 
 impl<'s> RunMoments<'s> {
-    /// Returns the failure of each task that has failed by itself: its error, or that it became
-    /// unhealthy.
-    pub(crate) fn task_failures(&self, service: &Service) -> Vec<Trigger<'s>> {
+    /// Returns the failure of each task that has failed by itself, in order of time: its error, or
+    /// that it became unhealthy.
+    pub(crate) fn task_failures(&self, service: &Service) -> Vec<TriggerKind<'s>> {
+        let mut tasks: Vec<_> = self.slots_of(service.id).flatten().collect();
+        tasks.retain(|task| task.ended.is_some());
+        tasks.order_by_key(|task| task.ended);
+        tasks
+            .into_iter()
+            .filter_map(|it| self.own_failure(it))
+            .collect()
+    }
+
+    fn own_failure(&self, task: &TaskMoments<'_>) -> Option<TriggerKind<'s>> {
         use TriggerKind::{Failed, FailedFor, Unhealthy};
 
-        self.slots_of(service.id)
-            .flatten()
-            .filter(|task| task.ended.is_some())
-            .filter_map(|task| self.past.why_terminated(self.life(task.last.id())?).pop())
-            .filter(|trigger| matches!(trigger.kind, Unhealthy | Failed(_) | FailedFor(..)))
-            .collect()
+        let life = self.life(task.last.id())?;
+        let blamed = self.past.why_terminated(life).pop().map(|it| it.kind);
+        if let Some(Unhealthy | Failed(_) | FailedFor(..)) = blamed {
+            return blamed;
+        }
+
+        // The managers may hear of a failure only after they have shut the task down.
+        let end = life.end()?;
+        let has_failed = match end.state {
+            TaskState::Failed => life.ran_at().is_some(),
+            state => state == TaskState::Rejected,
+        };
+        (has_failed && self.has_ended_by_itself(task)).then_some(Failed(end.error))
     }
 
     /// Returns the tasks that were replaced or removed. Those in the history of an imported cluster

@@ -40,10 +40,8 @@ messages! {
 
     /// The start for which an answer holds, with the number of runs that have it.
     that_is_if(condition: Message, count: u64, runs: u64) = "That is if {condition}, as in {count} of {runs} runs";
-    /// The start for which an answer holds, apart from its harms that every placement has.
-    rest_holds_if(condition: Message, count: u64, runs: u64) = "The rest holds if {condition}, as in {count} of {runs} runs";
-    /// A harm that does not depend on the condition of its answer.
-    with_any_placement(sentence: Message) = "{sentence} with any placement";
+    /// The part of an answer that holds for one start, after the harms that every start has.
+    if_start(condition: Message, count: u64, runs: u64, sentences: Message) = "If {condition}, as in {count} of {runs} runs: {sentences}";
     /// Two clauses of a condition.
     and_also(first: Message, second: Message) = "{first}, and {second}";
     /// The last two things of a list.
@@ -77,14 +75,16 @@ messages! {
     with_other_placements(harms: Message, count: u64) = "In {count} {count?run|runs} with another placement, {harms}";
     /// Two or more possible harms.
     harms(first: Message, rest: Message) = "{first}; {rest}";
-    /// Services lose their data in some runs, or leave it behind.
-    can_lose_data(services: Message) = "the data of {services} can be lost or left behind";
+    /// Services lose their data in some runs.
+    can_lose_data(services: Message) = "the data of {services} can be lost";
+    /// Services start on another node without their data in some runs.
+    can_leave_data(services: Message) = "the data of {services} can be left behind";
     /// Services do not come back in some runs.
     can_stay_down(services: Message) = "{services} can stay down";
     /// The managers lose their majority in some runs.
     can_lose_quorum() = "the quorum can be lost";
     /// Services have an outage in some runs.
-    can_be_down(services: Message) = "{services} can be down for a while";
+    can_be_down(services: Message, longest: Message) = "{services} can be down for up to {longest}";
     /// Services end with too few tasks in some runs.
     can_lack_replicas(services: Message) = "{services} can end with too few replicas";
     /// An update is stuck, paused or rolled back in some runs.
@@ -137,6 +137,8 @@ messages! {
         "{services} {count?has|have} two containers for {lasting}";
     /// A service with one replica still has two containers at the end.
     end_twice(services: Message, count: u64) = "{services} {count?ends|end} with two containers";
+    /// The two containers of a replica have the same volume or path.
+    with_shared_data(sentence: Message) = "{sentence}, which write to the same data";
     /// What has become of the volumes of services.
     data_is(services: Message, state: Message) = "The data of {services} is {state}";
     /// An update is stuck or paused, or was rolled back.

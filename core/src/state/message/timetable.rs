@@ -143,6 +143,8 @@ messages! {
     on_host(what: Message, host: &str) = "{what} on {host}";
     /// A start that has waited for the restart delay.
     after_delay(start: Message) = "{start}, after the restart delay";
+    /// A replacement has waited for its image or its networks, far beyond the restart delay.
+    after_preparation(start: Message) = "{start}, after a long time in the state Preparing";
     /// A start of a process that listens on a port that nothing leads to.
     on_wrong_port(start: Message) = "{start}, but nothing listens on the target port";
     /// Tasks become healthy.
@@ -189,6 +191,8 @@ messages! {
     more(tasks: Message) = "more happens to {tasks}";
     /// Rows on tasks are left out, and the last start among them has this image.
     more_with_image(tasks: Message, #[quoted] image: &str) = "more happens to {tasks}; a task starts with {image}";
+    /// Later rounds of a restart loop have changed which containers run.
+    keep_restarting(tasks: Message, count: u64) = "{tasks} {count?keeps|keep} restarting";
     /// The rest of a long timetable is left out.
     cut(count: u64) = "… (cut: {count} more rows)";
 

@@ -197,7 +197,7 @@ impl ExperimentColumn {
             && self.traffic_edits.is_empty()
             && saved(&self.scenario) == saved(unchanged)
         {
-            self.notes.push(format!(
+            self.idle_notes.push(format!(
                 "`{}` changes nothing: the scenario says so already",
                 self.changes.join(", ")
             ));

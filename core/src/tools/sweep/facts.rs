@@ -86,6 +86,7 @@ impl From<FactRecord> for KeptFact {
             shape: record.shape,
             exits_with_zero: false,
             is_rollback: false,
+            has_two_writers: false,
             unmasked_hash: None,
             is_as_created: record.is_as_created,
         }))
@@ -114,6 +115,7 @@ impl FactPool {
         fact.harm = None;
         fact.obstacle = None;
         fact.exits_with_zero = false;
+        fact.has_two_writers = false;
         fact.amount = fact.stated_amount();
 
         if self.facts.len() >= POOL_COUNT_MAX {

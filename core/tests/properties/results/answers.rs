@@ -3,9 +3,12 @@
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
+use swarmlab_core::availability::uptime::ServiceUptime;
 use swarmlab_core::cause::EffectKind;
 use swarmlab_core::context::RecordKind;
 use swarmlab_core::experiment::{Experiment, ExperimentResult, OutcomeGap};
+use swarmlab_core::ids::TaskId;
+use swarmlab_core::model::TaskState;
 use swarmlab_core::report::finding::{FindingKind, FindingSeverity};
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
@@ -16,12 +19,67 @@ use crate::results::experiments::{CHANGES, CLUSTERS, STORY, parsed};
 const SEED_COUNT: u16 = 8;
 const SECOND_NS: u64 = 1_000_000_000;
 
+/// A run without an experiment.
+struct PlainRun {
+    outcome: Outcome,
+    /// The services that came up without any of the tasks that got a node at once.
+    late_services: Vec<String>,
+}
+
+impl PlainRun {
+    fn new(scenario: &ParsedScenario) -> Self {
+        let outcome = Outcome::of_run(scenario, &RunOptions::default()).unwrap();
+        let late_services = outcome
+            .verdict
+            .uptime
+            .iter()
+            .filter(|service| is_late(scenario, service))
+            .map(|service| service.service.clone())
+            .collect();
+        Self {
+            outcome,
+            late_services,
+        }
+    }
+}
+
+/// Whether a service came up, but not with a task that the scheduler had placed at once.
+fn is_late(scenario: &ParsedScenario, service: &ServiceUptime) -> bool {
+    let Some((desired_at, startup_ns)) = service.desired_at_ns.zip(service.startup_ns) else {
+        return false;
+    };
+
+    let mut run = Simulation::start(scenario, &RunOptions::default()).unwrap();
+    let mut placed_tasks_at = |at| -> Vec<TaskId> {
+        run.run_until(at);
+        let store = &run.swarm().kernel.store;
+        let id = store.service_by_name(&service.service).unwrap().id;
+        let tasks = store.tasks_of_service(id);
+        tasks
+            .filter(|task| task.node_id.is_some() && task.desired_state == TaskState::Running)
+            .map(|task| task.id)
+            .collect()
+    };
+    let first_tasks = placed_tasks_at(desired_at + startup_ns.min(SECOND_NS / 2));
+    let starting_tasks = placed_tasks_at(desired_at + startup_ns);
+    !starting_tasks.iter().any(|it| first_tasks.contains(it))
+}
+
+fn is_fully_available(run: &Outcome, service: &str) -> bool {
+    let uptime = run.verdict.uptime.iter().find(|it| it.service == service);
+    let end = uptime.and_then(|it| it.series.last());
+    end.is_some_and(|it| it.available >= it.desired)
+}
+
 /// Returns what goes wrong in a plain run: the severity of each harm, and words of which an answer has to use one.
-fn harms(run: &Outcome) -> Vec<(FindingSeverity, &'static [&'static str])> {
+fn harms(plain: &PlainRun) -> Vec<(FindingSeverity, &'static [&'static str])> {
     const DOWN: &[&str] = &[" down", "never up", "up only after", " off"];
+    let run = &plain.outcome;
     let findings = run.verdict.findings.iter().filter_map(|it| {
         let words: &[&str] = match it.kind {
             FindingKind::Pitfall => return None,
+            // The managers miss tasks that still answer.
+            FindingKind::Short if is_fully_available(run, &it.subject.name) => return None,
             FindingKind::Outage => DOWN,
             FindingKind::Short | FindingKind::RestartsUsedUp | FindingKind::Loop => &[
                 " down",
@@ -51,11 +109,10 @@ fn harms(run: &Outcome) -> Vec<(FindingSeverity, &'static [&'static str])> {
         .filter(|it| it.effect == EffectKind::Data);
     all.extend(data.map(|_| (FindingSeverity::Critical, &["The data of"][..])));
     for service in &run.verdict.uptime {
+        let is_late = plain.late_services.contains(&service.service);
         let waited_ns = match (service.desired_at_ns, service.startup_ns) {
             (Some(since), None) => run.ended_at_ns.since(since),
-            (_, Some(startup_ns)) if service.has_delayed_start && service.outages.is_empty() => {
-                startup_ns
-            }
+            (_, Some(startup_ns)) if is_late && service.outages.is_empty() => startup_ns,
             _ => continue,
         };
         let severity = match waited_ns / SECOND_NS {
@@ -68,20 +125,30 @@ fn harms(run: &Outcome) -> Vec<(FindingSeverity, &'static [&'static str])> {
     all
 }
 
-fn worst(run: &Outcome) -> Option<FindingSeverity> {
+/// Returns the harms without the few requests that any sudden failure costs.
+fn notable_harms(run: &PlainRun) -> Vec<(FindingSeverity, &'static [&'static str])> {
+    let counts = run.outcome.traffic[0].counts;
+    let mut harms = harms(run);
+    if counts.failed() * 50 < counts.sent {
+        harms.retain(|(_, words)| *words != ["requests fail"]);
+    }
+    harms
+}
+
+fn worst(run: &PlainRun) -> Option<FindingSeverity> {
     harms(run).iter().map(|(severity, _)| *severity).max()
 }
 
 /// Returns the words of the harms with which an answer may begin: the worst, or one that can last.
 /// Failed requests only follow from other harms, so they decide nothing here.
-fn leading_words(run: &Outcome) -> Vec<&'static str> {
+fn leading_words(run: &PlainRun) -> Vec<&'static str> {
     use FindingKind::{Outage, Pitfall, Requests, RolledBack};
 
     let mut harms = harms(run);
     harms.retain(|(_, words)| *words != ["requests fail"]);
     let top = harms.iter().map(|(severity, _)| *severity).max();
 
-    let findings = run.verdict.findings.iter();
+    let findings = run.outcome.verdict.findings.iter();
     let lasting: Vec<_> = findings
         .filter(|it| !matches!(it.kind, Outage | Pitfall | Requests | RolledBack))
         .map(|it| it.severity)
@@ -186,9 +253,8 @@ proptest! {
         prop_assume!(scenario.is_some());
         let result = experiment(&scenario.unwrap(), SEED_COUNT);
         let variant = &result.variants[0];
-        let runs: Vec<Outcome> = (1..=SEED_COUNT).map(|seed| {
-            let plain = parsed(&format!("{story}seed: {seed}\nties: realistic"), &changes).unwrap();
-            Outcome::of_run(&plain, &RunOptions::default()).unwrap()
+        let runs: Vec<PlainRun> = (1..=SEED_COUNT).map(|seed| {
+            PlainRun::new(&parsed(&format!("{story}seed: {seed}\nties: realistic"), &changes).unwrap())
         }).collect();
         let count = |severity| runs.iter().filter(|it| worst(it) == severity).count();
 
@@ -201,15 +267,12 @@ proptest! {
         }
         let (text, top) = (result.to_string(), runs.iter().filter_map(worst).max());
         prop_assert_eq!(variant.is_bad, top.is_some());
-        let only_loses_few_requests = runs.iter().all(|run| {
-            let counts = run.traffic[0].counts;
-            counts.failed() * 50 < counts.sent && harms(run).len() <= usize::from(counts.failed() > 0)
-        });
-        prop_assert!(only_loses_few_requests || !text.contains('✓'), "{text}");
-        if let Some(top) = top {
+        let notable: Vec<_> = runs.iter().flat_map(notable_harms).collect();
+        prop_assert!(notable.is_empty() || !text.contains('✓'), "{text}");
+        if let Some(top) = notable.iter().map(|(severity, _)| *severity).max() {
             // With eight runs, each outcome is frequent, so a sentence has the worst of all.
             let answer = variant.answer.to_string();
-            let words: Vec<_> = runs.iter().flat_map(harms).filter(|(it, _)| *it == top).flat_map(|(_, words)| words).collect();
+            let words: Vec<_> = notable.iter().filter(|(it, _)| *it == top).flat_map(|(_, words)| *words).collect();
             let is_told = words.iter().any(|it| answer.contains(*it)) || answer.contains("with another placement");
             prop_assert!(is_told, "{top}\n{text}");
         }

@@ -135,6 +135,12 @@ impl DrawnRun {
         scenario
     }
 
+    /// Whether a manager can start a new cluster from a log that the other managers have outrun.
+    pub(super) fn may_fork_history(&self) -> bool {
+        let has = |words| self.events.iter().any(|it| it.steps[0].contains(words));
+        self.manager_count > 1 && has("--force-new-cluster") && has("partition: m1")
+    }
+
     fn start(&self, cut_ms: u64, options: &RunOptions) -> Simulation {
         Simulation::start(&self.scenario(cut_ms), options).unwrap()
     }

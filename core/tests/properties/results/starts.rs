@@ -148,9 +148,36 @@ proptest! {
     }
 
     #[test]
+    fn a_step_has_an_effect_in_the_shown_run_if_it_has_one_in_any(
+        at_s in 11..25_u32,
+        slot in 1..4_u32,
+    ) {
+        let story = format!(
+            "cluster: {{managers: 1, workers: 2}}\nsteps:\n\
+             - run: docker service create -d --name web --replicas 3 app\n\
+             - {{at: 10s, run: docker service update -d --force web}}\n\
+             - {{at: {at_s}s, kill: web.{slot}}}\n"
+        );
+        let is_idle = |seed: u64| {
+            let scenario = parsed(&format!("{story}seed: {seed}\nties: realistic"), &[]).unwrap();
+            let mut run = Simulation::start(&scenario, &RunOptions::default()).unwrap();
+            run.run_to_end();
+            !run.idle_faults().is_empty()
+        };
+        let idle_count = (1..=SEED_COUNT).filter(|&seed| is_idle(seed.into())).count();
+        let is_by_chance = (1..SEED_COUNT.into()).contains(&idle_count);
+
+        let result = experiment(&story, SEED_COUNT);
+        let seed = result.variants[0].shown_run.as_ref().unwrap().seed.unwrap();
+        prop_assert!(!is_by_chance || !is_idle(seed), "{result}");
+        assert_premise!(is_by_chance);
+    }
+
+    #[test]
     fn a_start_is_only_late_if_it_is_later_than_without_the_event(
         at_ms in 100..1000_u32,
         event in select(&["run: docker node rm -f w1", "crash: w1", "partition: w1", "run: docker node update --availability drain w1"][..]),
+        has_update: bool,
         seed in 1..1000_u32,
     ) {
         let story = format!(
@@ -160,7 +187,9 @@ proptest! {
         let baseline = Outcome::of_run(&parsed(&story, &[]).unwrap(), &RunOptions::default()).unwrap();
         let usual_ns = baseline.verdict.uptime[0].startup_ns.unwrap();
 
-        let result = experiment(&format!("{story}- {{at: {at_ms}ms, {event}}}"), 0);
+        let update = format!("- {{at: {}ms, run: docker service update -d --force api}}", at_ms + 10);
+        let later_step = if has_update { &update } else { "" };
+        let result = experiment(&format!("{story}- {{at: {at_ms}ms, {event}}}\n{later_step}"), 0);
         let outage = result.variants[0].fact(FactTopic::Outage, "api").unwrap();
         let is_late = outage.value.to_string().starts_with("up only after");
         prop_assert!(!is_late || outage.amount > usual_ns, "{result}");

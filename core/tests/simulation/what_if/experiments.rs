@@ -66,7 +66,7 @@ fn a_difference_that_chance_makes_is_not_blamed_on_the_change() {
     );
     expect![[r#"
         [
-            "The placement of web is 1 on worker2. No running task is moved or replaced. worker1 is marked as down. web stays up. That is if worker1 has no task, as in 55 of 100 runs. In 45 runs with another placement, web can be down for a while",
+            "The placement of web is 1 on worker2. No running task is moved or replaced. worker1 is marked as down. web stays up. That is if worker1 has no task, as in 55 of 100 runs. In 45 runs with another placement, web can be down for up to 21.3s",
             "web is down for 14.7s to 21.1s. The placement of web is 1 on worker1. The task of web is replaced on worker1, after a gap of 14.7s to 21.1s. That is if worker2 has a task of web, as in 55 of 100 runs",
             "the difference is due to chance. In 100 runs of each, the variants behave alike",
         ]

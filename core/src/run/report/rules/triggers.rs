@@ -79,6 +79,8 @@ struct RuleFinder<'r> {
     occasion: RuleOccasion,
     /// The last failure of a node or a container, or the last drain.
     last_setback: Option<MomentId>,
+    /// The nodes that had tasks when something other than a command of a manager struck them.
+    struck_with_tasks: FlatSet<&'r str>,
     followed: FollowedRules,
 }
 
@@ -89,6 +91,7 @@ impl FollowedRules {
             state: RunState::default(),
             occasion: RuleOccasion::Moment(SimTime::ZERO),
             last_setback: last_setback(run),
+            struck_with_tasks: FlatSet::new(),
             followed: Self::default(),
         };
         for (id, moment) in run.moments.numbered() {
@@ -173,6 +176,19 @@ impl<'r> RuleFinder<'r> {
 
     fn read_moment(&mut self, id: MomentId) {
         let moments = self.run.moments;
+        if let MomentEvent::Setback(node, kind) = moments[id].event
+            && !matches!(
+                kind,
+                NodeSetback::Drained | NodeSetback::Paused | NodeSetback::Changed
+            )
+            && self
+                .state
+                .tasks()
+                .any(|it| it.node_id == Some(node.id) && it.is_wanted())
+        {
+            self.struck_with_tasks.insert(node.hostname());
+        }
+
         match moments[id].event {
             MomentEvent::Setback(_, NodeSetback::Locked) => self.follow(Rule::Autolock),
             MomentEvent::Setback(_, NodeSetback::NewCluster) => self.follow(Rule::NewCluster),
@@ -593,7 +609,13 @@ impl<'r> RuleFinder<'r> {
                 {
                     self.follow(Rule::Majority);
                 }
-                BackUnnoticed if self.keeps_quorum() => self.follow(Rule::Heartbeats),
+                // That the managers have noticed nothing only matters to the tasks of the node.
+                BackUnnoticed
+                    if self.keeps_quorum()
+                        && self.struck_with_tasks.contains(&node.name.as_str()) =>
+                {
+                    self.follow(Rule::Heartbeats);
+                }
                 _ => {}
             }
         }
@@ -615,7 +637,10 @@ impl<'r> RuleFinder<'r> {
 
             self.occasion = RuleOccasion::Moment(loss.at);
             match loss.fate {
-                DataFate::LeftBehind if has_moved() => self.follow(Rule::LocalVolume),
+                // A path of the host is no volume, and has an assumption beside the answer.
+                DataFate::LeftBehind if has_moved() && loss.host_path.is_none() => {
+                    self.follow(Rule::LocalVolume);
+                }
                 fate if fate.is_lost_with_task() => self.follow(Rule::ContainerData),
                 _ => {}
             }

@@ -211,8 +211,15 @@ fn on_images(run: &ToldRun<'_>) -> Vec<Message> {
 }
 
 fn on_nodes(run: &ToldRun<'_>) -> Vec<Message> {
-    by_state(run.affected_nodes().iter().filter_map(|node| {
+    let nodes = run.affected_nodes();
+    let is_back_empty = |name: &str| {
+        let mut fates = nodes.iter().filter(|it| it.name == name);
+        fates.any(|it| it.fate == NodeFate::ReturnsEmpty)
+    };
+
+    by_state(nodes.iter().filter_map(|node| {
         let state = match node.fate {
+            NodeFate::BackUnnoticed if is_back_empty(&node.name) => return None,
             NodeFate::Removed => FinalState::Unlisted,
             NodeFate::Left | NodeFate::Down => FinalState::ListedDown,
             NodeFate::DownUnnoticed | NodeFate::DownWithoutLeader => FinalState::Unreachable,

@@ -1,5 +1,6 @@
 //! Picks the moments of a run that a timetable tells.
 
+use super::loop_rounds::{LoopRepeats, LoopRounds};
 use super::stars::TaskStars;
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
@@ -7,7 +8,6 @@ use crate::base::time::{SECOND, SimTime};
 use crate::docker::cli::print::familiar_image;
 use crate::node::agent::HiddenCause;
 use crate::run::cause::index::TaskLifecycle;
-use crate::run::moments::comparison::TaskFate;
 use crate::run::moments::{
     ContainerTransition, MomentEvent, MomentId, NodeTransition, ServiceTransition, TaskMoments,
     TaskTransition,
@@ -61,6 +61,8 @@ pub(super) enum TimetableEvent<'r> {
     /// Further rows on containers are left out. It has the image of their last start, if the
     /// service has had several.
     MoreChanges(Option<&'r str>),
+    /// The later rounds of a restart loop have changed what runs.
+    LoopGoesOn,
     /// This many rows of any kind are left out.
     Cut(usize),
 }
@@ -72,7 +74,7 @@ pub(super) enum ContainerTurn<'r> {
     Starts {
         /// Absent if all tasks of the service have had the same one.
         image: Option<&'r str>,
-        follows_delay: bool,
+        wait: Option<StartWait>,
         /// Whether the process listens on a port that nothing leads to.
         has_wrong_port: bool,
     },
@@ -90,6 +92,14 @@ pub(super) enum ContainerTurn<'r> {
     FailsFor(&'r str, HiddenCause),
 }
 
+/// What has held up the start of a replacement last.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum StartWait {
+    RestartDelay,
+    /// Its node has needed longer than the delay to pull the image or to join the networks.
+    Preparation,
+}
+
 /// A node, a service or a container.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct RowSubject {
@@ -101,7 +111,7 @@ pub(super) struct RowSubject {
 }
 
 impl RowSubject {
-    fn named(name: &str) -> Self {
+    pub(super) fn named(name: &str) -> Self {
         Self {
             name: name.to_owned(),
             star_count: 0,
@@ -147,7 +157,7 @@ struct EntryPicker<'r> {
     run: &'r ToldRun<'r>,
     entries: Vec<TimetableEntry<'r>>,
     stars: &'r TaskStars,
-    loops: LoopRounds,
+    loops: &'r LoopRounds,
     plain_names: FlatMap<ContainerKey, &'r str>,
     /// The starts of outages, which always get a row.
     outages: FlatSet<(Option<ServiceId>, SimTime)>,
@@ -158,12 +168,16 @@ struct EntryPicker<'r> {
     hosts_off: FlatSet<&'r str>,
 }
 
-pub(super) fn list<'r>(run: &'r ToldRun<'r>, stars: &'r TaskStars) -> Vec<TimetableEntry<'r>> {
+pub(super) fn list<'r>(
+    run: &'r ToldRun<'r>,
+    stars: &'r TaskStars,
+    loops: &'r LoopRounds,
+) -> Vec<TimetableEntry<'r>> {
     let mut picker = EntryPicker {
         run,
         entries: Vec::new(),
         stars,
-        loops: LoopRounds::new(run),
+        loops,
         plain_names: FlatMap::new(),
         outages: FlatSet::new(),
         updated_services: run.services_with_several_images(),
@@ -346,7 +360,7 @@ impl<'r> EntryPicker<'r> {
             MomentEvent::ProcessStarted { host, .. } if self.hosts_off.contains(host) => return,
             MomentEvent::ProcessStarted { .. } => ContainerTurn::Starts {
                 image: None,
-                follows_delay: false,
+                wait: None,
                 has_wrong_port: false,
             },
             _ if self.is_part_of_step(id) => return,
@@ -497,19 +511,29 @@ impl<'r> EntryPicker<'r> {
         let service = task.last.created.service_id;
         let names_image = service.is_some_and(|it| self.updated_services.contains(&it));
 
-        // The managers hold a replacement back for exactly the delay, unless it waits for more.
-        let delay_ns = task.last.created.spec.restart.unwrap_or_default().delay_ns;
-        let delay_end = moments[task.created].at + delay_ns;
         let life = moments.life(task.last.id());
-        let released_at =
-            life.and_then(|life| life.time_of(|it| matches!(it, TaskEvent::Released)));
         ContainerTurn::Starts {
             image: names_image.then_some(image),
-            follows_delay: delay_ns > 0
-                && released_at == Some(delay_end)
-                && task.unplaced.is_none(),
+            wait: life.and_then(|it| self.start_wait(task, it)),
             has_wrong_port: life.is_some_and(TaskLifecycle::has_wrong_port),
         }
+    }
+
+    fn start_wait(&self, task: &TaskMoments<'_>, life: &TaskLifecycle<'_>) -> Option<StartWait> {
+        // The managers hold a replacement back for exactly the delay, unless it waits for more.
+        let delay_ns = task.last.created.spec.restart.unwrap_or_default().delay_ns;
+        let delay_end = self.run.moments[task.created].at + delay_ns;
+        let released_at = life.time_of(|it| matches!(it, TaskEvent::Released));
+        if delay_ns == 0 || released_at != Some(delay_end) || task.unplaced.is_some() {
+            return None;
+        }
+
+        let prepared_at = life.time_of(|it| matches!(it, TaskEvent::Prepared));
+        Some(if prepared_at > Some(delay_end + BRIEF_NS) {
+            StartWait::Preparation
+        } else {
+            StartWait::RestartDelay
+        })
     }
 
     /// Returns the failure of a task, if its error leaves out the cause.
@@ -552,67 +576,4 @@ impl<'r> EntryPicker<'r> {
             ContainerTurn::Exits(None)
         }
     }
-}
-
-/// The tasks that only repeat what the one before them in their slot has done.
-#[derive(Default)]
-struct LoopRounds {
-    later_tasks: FlatSet<TaskId>,
-    /// For the first task of each loop, the later ones that have ended like it.
-    repeats: FlatMap<TaskId, LoopRepeats>,
-}
-
-#[derive(Clone, Copy, Default)]
-struct LoopRepeats {
-    count: usize,
-    last_at: SimTime,
-}
-
-impl LoopRounds {
-    fn new(run: &ToldRun<'_>) -> Self {
-        let moments = run.moments;
-        // The end of the run may interrupt the last round of a loop.
-        let interrupted: FlatSet<TaskId> = run
-            .slots()
-            .iter()
-            .filter(|it| matches!(it.fate, TaskFate::KeepsFailing | TaskFate::KeepsCompleting))
-            .map(|slot| slot.last_task)
-            .collect();
-
-        let mut rounds = Self::default();
-        for tasks in moments
-            .past
-            .names
-            .keys()
-            .flat_map(|&it| moments.slots_of(it))
-        {
-            let mut first: Option<&TaskMoments<'_>> = None;
-            for task in tasks {
-                let has_ended = moments.has_ended_by_itself(task);
-                let end = task.process_ended.or(task.ended);
-                let id = task.last.id();
-                match first {
-                    Some(first) if has_ended && ends_alike(first, task) => {
-                        let repeats = rounds.repeats.entry(first.last.id()).or_default();
-                        repeats.count += 1;
-                        repeats.last_at = end.map_or(repeats.last_at, |it| moments[it].at);
-                        rounds.later_tasks.insert(id);
-                    }
-                    Some(_) if interrupted.contains(&id) => {
-                        rounds.later_tasks.insert(id);
-                    }
-                    _ => {
-                        first =
-                            (has_ended && end.is_some_and(|it| run.is_told(it))).then_some(task);
-                    }
-                }
-            }
-        }
-        rounds
-    }
-}
-
-fn ends_alike(first: &TaskMoments<'_>, later: &TaskMoments<'_>) -> bool {
-    first.last.created.spec == later.last.created.spec
-        && first.last.listing.state == later.last.listing.state
 }

@@ -2,7 +2,8 @@
 
 use std::cmp::Reverse;
 
-use super::entries::{BRIEF_NS, ContainerTurn, TimetableEntry, TimetableEvent};
+use super::entries::{BRIEF_NS, ContainerTurn, RowSubject, TimetableEntry, TimetableEvent};
+use super::loop_rounds::{LoopTurn, changed_slots};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::{SECOND, SimTime};
 use crate::swarm::TaskObstacle;
@@ -36,6 +37,40 @@ pub(super) fn fold<'r>(entries: &[TimetableEntry<'r>]) -> Vec<TimetableEntry<'r>
         rows.push(folded(&cut, TimetableEvent::Cut(cut.len())));
     }
     rows
+}
+
+/// Adds rows for the restart loops that go on before and during the other `rows`, whose cells would
+/// otherwise change without a word.
+pub(super) fn with_loop_rows<'r>(
+    rows: Vec<TimetableEntry<'r>>,
+    mut turns: &[LoopTurn],
+) -> Vec<TimetableEntry<'r>> {
+    let mut all_rows = Vec::new();
+    for row in rows {
+        let (before, rest) = turns.split_at(turns.partition_point(|it| it.at < row.from));
+        let (during, later) = rest.split_at(rest.partition_point(|it| it.at <= row.at));
+        turns = later;
+
+        // A step says itself what it does to a container.
+        let loop_during = if row.is_step() {
+            None
+        } else {
+            loop_row(during, row.at)
+        };
+        all_rows.extend(before.last().and_then(|last| loop_row(before, last.at)));
+        all_rows.push(row);
+        all_rows.extend(loop_during);
+    }
+    all_rows
+}
+
+fn loop_row<'r>(turns: &[LoopTurn], at: SimTime) -> Option<TimetableEntry<'r>> {
+    let slots = changed_slots(turns);
+    (!slots.is_empty()).then(|| TimetableEntry {
+        subjects: slots.into_iter().map(RowSubject::named).collect(),
+        is_folded: true,
+        ..TimetableEntry::new(at, TimetableEvent::LoopGoesOn, None)
+    })
 }
 
 impl TimetableEntry<'_> {
@@ -85,19 +120,31 @@ impl TimetableEntry<'_> {
 fn merge_simultaneous(entries: Vec<TimetableEntry<'_>>) -> Vec<TimetableEntry<'_>> {
     let mut rows: Vec<TimetableEntry<'_>> = Vec::new();
     for entry in entries {
-        let equal = rows
-            .iter_mut()
-            .rev()
-            .take_while(|row| !row.is_step() && entry.at.since(row.from) <= TOGETHER_NS)
-            .find(|row| row.event == entry.event && !row.is_folded && !entry.is_folded);
-        match equal {
-            Some(row) => row.absorb(&entry),
+        match position_of_partner(&rows, &entry) {
+            Some(position) => rows[position].absorb(&entry),
             None => rows.push(entry),
         }
     }
 
     rows.order_by_key(|row| row.at);
     rows
+}
+
+/// Finds the row that a later entry can join. Containers join none across another row, since that
+/// one would show in its cells what has happened to the earlier of them.
+fn position_of_partner(rows: &[TimetableEntry<'_>], entry: &TimetableEntry<'_>) -> Option<usize> {
+    let (position, partner) = rows
+        .iter()
+        .enumerate()
+        .rev()
+        .take_while(|(_, row)| !row.is_step() && entry.at.since(row.from) <= TOGETHER_NS)
+        .find(|(_, row)| row.event == entry.event && !row.is_folded && !entry.is_folded)?;
+
+    let crosses_row = || {
+        let mut others = rows[..position].iter().chain(&rows[position + 1..]);
+        partner.at < entry.at && others.any(|row| (partner.at..entry.at).contains(&row.at))
+    };
+    (!entry.is_on_containers() || !crosses_row()).then_some(position)
 }
 
 /// Drops that tasks are told to stop if the next row says that they do, unless an outage begins.
@@ -253,10 +300,14 @@ fn sum_up_longest(stretches: &mut [Vec<TimetableEntry<'_>>]) {
             break;
         }
 
-        let kept_count = stretch.len().saturating_sub(excess + 1).max(KEPT_ROW_COUNT);
-        let rest = stretch.split_off(kept_count);
-        row_count -= rest.len() - 1;
-        stretch.push(summed_up(&rest));
+        // The rows of one instant share their cells, so they stay or go together.
+        let last_kept = stretch.len().saturating_sub(excess + 1).max(KEPT_ROW_COUNT) - 1;
+        let kept_count = stretch.partition_point(|row| row.at <= stretch[last_kept].at);
+        if stretch.len() > kept_count + 1 {
+            let rest = stretch.split_off(kept_count);
+            row_count -= rest.len() - 1;
+            stretch.push(summed_up(&rest));
+        }
     }
 }
 
@@ -276,6 +327,5 @@ fn folded<'r>(rows: &[TimetableEntry<'r>], event: TimetableEvent<'r>) -> Timetab
     for later in rows {
         row.absorb(later);
     }
-    row.from = row.at;
     row
 }

@@ -1,15 +1,16 @@
 //! Tells one run in about eight rows, with a column for each node.
 //!
-//! `steps` has the entries for what the user does, and `entries` those for what follows. `folding`
-//! merges them into rows, which get their messages from `words` and their parts in a playback from
-//! `roles`. `cells` adds the containers that really run, `stars` marks the new ones, `ending`
-//! writes the last row, and `layout` fits it all into a terminal.
+//! `steps` has the entries for what the user does, and `entries` those for what follows, apart from
+//! the `loop_rounds`. `folding` merges them into rows, which get their messages from `words` and
+//! their parts in a playback from `roles`. `cells` adds the containers that really run, `stars`
+//! marks the new ones, `ending` writes the last row, and `layout` fits it all into a terminal.
 
 mod cells;
 mod ending;
 mod entries;
 mod folding;
 mod layout;
+mod loop_rounds;
 mod roles;
 mod stars;
 mod steps;
@@ -21,6 +22,7 @@ pub(crate) use roles::RowRole;
 
 use self::cells::CellReader;
 use self::entries::{TimetableEntry, TimetableEvent};
+use self::loop_rounds::LoopRounds;
 use self::stars::TaskStars;
 use self::words::TaskNaming;
 use super::told_run::ToldRun;
@@ -189,13 +191,15 @@ impl Timetable {
         use TimetableRowKind::{Before, End, Note};
 
         let stars = TaskStars::new(run);
+        let loops = LoopRounds::new(run);
         let mut entries = steps::list(run);
-        entries.extend(entries::list(run, &stars));
+        entries.extend(entries::list(run, &stars, &loops));
         entries.order_by_key(|it| it.at);
         let subjects = entries.iter().flat_map(|it| &it.subjects);
         let star_count = subjects.map(|it| it.star_count).max().unwrap_or(0);
 
-        let mut rows: Vec<TimetableRow> = folding::fold(&entries)
+        let folded = folding::with_loop_rows(folding::fold(&entries), &loops.turns(run));
+        let mut rows: Vec<TimetableRow> = folded
             .into_iter()
             .map(|entry| TimetableRow::from_entry(entry, run))
             .collect();

@@ -40,7 +40,11 @@ impl TimetableEvent<'_> {
             Self::MarkedDown | Self::ReadyAgain => RowRole::Insight,
             Self::Booted => RowRole::Routine,
             Self::Container(turn) => turn.role(),
-            Self::RequestsFail | Self::Same(_) | Self::MoreChanges(_) | Self::Cut(_) => {
+            Self::RequestsFail
+            | Self::Same(_)
+            | Self::MoreChanges(_)
+            | Self::LoopGoesOn
+            | Self::Cut(_) => {
                 return None;
             }
         })

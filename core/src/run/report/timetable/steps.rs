@@ -200,7 +200,7 @@ impl<'r> StepReader<'r> {
     }
 
     /// Returns a command behind a prompt, which names its machine unless that is the first one and
-    /// no event strikes it.
+    /// neither an event nor the command itself strikes it.
     fn prompt(&self, host: &str, line: &str) -> String {
         let scenario = self.run.scenario;
         let line = scenario.mask.text(line.trim());
@@ -209,7 +209,7 @@ impl<'r> StepReader<'r> {
             StepEvent::Acted(action) => action.nodes().iter().any(|node| node == host),
             _ => false,
         });
-        if is_first && !is_struck {
+        if is_first && !is_struck && line != "reboot" {
             return format!("$ {line}");
         }
         format!("{host}$ {line}")

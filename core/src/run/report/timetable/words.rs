@@ -1,6 +1,6 @@
 //! The messages of the rows of a timetable.
 
-use super::entries::{ContainerTurn, TimetableEntry, TimetableEvent};
+use super::entries::{ContainerTurn, StartWait, TimetableEntry, TimetableEvent};
 use super::stars::starred;
 use crate::base::time::briefly;
 use crate::base::units::Duration;
@@ -61,6 +61,7 @@ pub(super) fn for_entry(entry: &TimetableEntry<'_>, naming: TaskNaming) -> Messa
         Event::Same(Some(ref model)) => message::same_as(subject.who, model),
         Event::MoreChanges(None) => message::more(subject.who),
         Event::MoreChanges(Some(image)) => message::more_with_image(subject.who, image),
+        Event::LoopGoesOn => subject.with(message::keep_restarting),
         Event::Cut(count) => message::cut(count as u64),
     }
 }
@@ -144,14 +145,16 @@ fn with_details(
         clause = message::on_host(clause, host);
     }
     if let ContainerTurn::Starts {
-        follows_delay,
+        wait,
         has_wrong_port,
         ..
     } = turn
     {
-        if follows_delay {
-            clause = message::after_delay(clause);
-        }
+        clause = match wait {
+            Some(StartWait::RestartDelay) => message::after_delay(clause),
+            Some(StartWait::Preparation) => message::after_preparation(clause),
+            None => clause,
+        };
         if has_wrong_port {
             clause = message::on_wrong_port(clause);
         }

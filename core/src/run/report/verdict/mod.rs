@@ -34,6 +34,7 @@ use crate::run::cause::CauseChain;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Verdict {
     /// Whether the exit code is 0. Assumptions do not change it.
     pub passes: bool,
@@ -65,6 +66,9 @@ pub struct Verdict {
     /// The simulated bugs of Docker that have changed a plain run, or any run of an experiment.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub deciding_bugs: Vec<DecidingBug>,
+    /// Whether the verdict sums up several runs, of which a bug may have changed only a few.
+    #[serde(skip)]
+    pub(crate) covers_several_runs: bool,
     /// The entries of the scenario's `choices` list, which dictates ties and timing, that the run
     /// could not follow. They fail a strict run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -139,6 +143,7 @@ impl Verdict {
             certainty: None,
             races: Vec::new(),
             deciding_bugs: Vec::new(),
+            covers_several_runs: false,
             unfollowed: Vec::new(),
             engine_bugs: Vec::new(),
             stale: Vec::new(),

@@ -97,7 +97,12 @@ impl Verdict {
                 remedy: &bug.remedy,
             })
             .collect();
-        add_notes(document, "Decided by a bug of Docker", &notes);
+        let heading = if self.covers_several_runs {
+            "In some of the runs, a bug of Docker has a part"
+        } else {
+            "Decided by a bug of Docker"
+        };
+        add_notes(document, heading, &notes);
     }
 
     fn add_engine_bugs(&self, document: &mut Document) {

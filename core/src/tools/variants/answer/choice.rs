@@ -9,7 +9,7 @@ use crate::base::collections::{FlatSet, StableSort as _};
 use crate::run::moments::comparison::{NodeFate, TaskFate};
 use crate::run::scenario::FactTopic;
 use crate::run::scenario::MeasuredTopic;
-use crate::state::message::{Message, answer};
+use crate::state::message::{Message, answer, joined};
 use crate::tools::variants::facts::{FactKey, FactValue, OutcomeFact};
 use crate::tools::variants::table::VariantContrast;
 
@@ -37,10 +37,6 @@ pub(super) fn is_basic(fact: &OutcomeFact) -> bool {
 /// Whether some tasks of a service end with another image than its spec has.
 pub(super) const fn has_mixed_images(fact: &OutcomeFact) -> bool {
     matches!(fact.meaning, FactValue::MixedImages(_))
-}
-
-fn has_lasting_harm(statement: &Statement<'_>) -> bool {
-    statement.harm.is_some_and(|it| it.is_lasting)
 }
 
 /// Whether a fact counts the tasks of a service that has not always wanted as many.
@@ -131,10 +127,12 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
     }
 
     /// Returns the answer without a measure: the harms, and what is different at the end.
+    /// `is_about_managers` if the shown run of any variant affects them.
     pub(super) fn short(
         sample: &'s VariantSample<'f>,
         shown: usize,
         contrast: &VariantContrast<'f>,
+        is_about_managers: bool,
     ) -> Self {
         use SentenceNeed::{IfRoom, Required};
 
@@ -144,7 +142,7 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
         let is_harmless = !answer.states(&|it| it.harm.is_some());
         let need = if is_harmless { Required } else { IfRoom };
 
-        if contrast.affects_managers {
+        if is_about_managers {
             answer.add_best(need, &|it| it.is_on(FactTopic::Quorum));
         }
         answer.add_best(Required, &|it| it.fact().is_some_and(is_removed_service));
@@ -213,7 +211,7 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
         statements.order_by_key(|(_, it)| {
             (
                 it.is_on(FactTopic::Expectation),
-                !has_lasting_harm(it),
+                !it.has_lasting_harm(),
                 it.is_on(FactTopic::Requests),
             )
         });
@@ -238,7 +236,7 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
     /// clients no longer reach.
     fn add_services_up(&mut self, need: SentenceNeed) {
         let is_out_of_reach =
-            self.states(&|it| it.is_on(FactTopic::Requests) && has_lasting_harm(it));
+            self.states(&|it| it.is_on(FactTopic::Requests) && it.has_lasting_harm());
         if !is_out_of_reach && !self.states(&|it| it.is_on(FactTopic::Outage)) {
             let is_up = |it: &OutcomeFact| it.meaning == FactValue::StaysUp && !it.exits_with_zero;
             self.add_best(need, &|it| it.fact().is_some_and(is_up));
@@ -326,6 +324,9 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
 
         // Who leads is only news if the events decide it.
         let sample = self.sample;
+        if topic == FactTopic::LeadingNode && !sample.runs[self.shown].affects_managers() {
+            return;
+        }
         self.add_best(need, &|it| {
             let is_by_chance =
                 topic == FactTopic::LeadingNode && sample.count(&it.runs) < sample.total();
@@ -407,37 +408,67 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
         self.statements().any(is_selected)
     }
 
-    fn stated_sentences(&self) -> Vec<Message> {
-        let sentences = self.parts.iter().map(|part| match part {
+    fn sentence_of(&self, part: &AnswerPart) -> Message {
+        match part {
             AnswerPart::Statement(index) => self
                 .sample
                 .counted_sentence(&self.sample.statements[*index]),
             AnswerPart::Remark(remark) => remark.clone(),
-        });
-        sentences.collect()
+        }
     }
 
-    /// Returns the sentence on the start, unless all starts have the same answer.
+    pub(super) fn stated_sentences(&self) -> Vec<Message> {
+        self.parts.iter().map(|it| self.sentence_of(it)).collect()
+    }
+
+    /// Whether the answer begins with a lasting harm that all starts have. A condition at its end
+    /// would make that look like bad luck.
+    fn begins_with_certain_harm(&self) -> bool {
+        let first = self.statements().next();
+        first.is_some_and(|it| it.has_lasting_harm() && it.needs_no_condition)
+    }
+
+    /// Returns the stated sentences that depend on the start, or else the others.
+    fn sentences_by_dependence(&self, depends_on_start: bool) -> Vec<Message> {
+        let depends = |part: &AnswerPart| match part {
+            AnswerPart::Statement(index) => !self.sample.statements[*index].needs_no_condition,
+            AnswerPart::Remark(_) => false,
+        };
+        let parts = self
+            .parts
+            .iter()
+            .filter(|it| depends(it) == depends_on_start);
+        parts.map(|it| self.sentence_of(it)).collect()
+    }
+
+    /// Returns the sentence that states the start, unless nothing depends on that.
     pub(super) fn condition(&self) -> Option<Message> {
         let sample = self.sample;
-        let say = if self.states(&|it| sample.outlasts_condition(it)) {
-            answer::rest_holds_if
-        } else {
-            answer::that_is_if
-        };
-        Some(say(
-            sample.start.condition.clone()?,
-            sample.total() as u64,
-            sample.sampled_runs().len() as u64,
-        ))
+        let condition = sample.start.condition.clone()?;
+        let count = sample.total() as u64;
+        let run_count = sample.sampled_runs().len() as u64;
+        if !self.begins_with_certain_harm() {
+            return Some(answer::that_is_if(condition, count, run_count));
+        }
+
+        match joined(self.sentences_by_dependence(true), answer::sentences) {
+            Some(sentences) => Some(answer::if_start(condition, count, run_count, sentences)),
+            None if self.other_endings().endings.is_empty() => None,
+            // The lines on other endings count the runs of the start.
+            None => Some(answer::that_is_if(condition, count, run_count)),
+        }
     }
 
     /// Returns the sentences, of which there is at least one. The condition follows the statements,
-    /// and what the runs cannot tell comes last.
+    /// or takes in those that depend on it. What the runs cannot tell comes last.
     pub(super) fn sentences(&self) -> Vec<Message> {
         let untried = on_untried(self.sample);
 
-        let mut sentences = self.stated_sentences();
+        let mut sentences = if self.begins_with_certain_harm() {
+            self.sentences_by_dependence(false)
+        } else {
+            self.stated_sentences()
+        };
         if sentences.is_empty() && untried.is_empty() {
             sentences.push(answer::nothing_wrong());
         }

@@ -49,7 +49,34 @@ impl<'f> VariantSample<'f> {
 
         statements.order_by_key(|it| Reverse((it.severity(), sample.count(&it.runs))));
         sample.statements = statements;
+        sample.mark_unconditional(is_wanted);
         sample
+    }
+
+    /// Finds the statements that would have the same words without the condition. That only matters
+    /// if all runs have a lasting harm, which must not seem to be a matter of bad luck.
+    fn mark_unconditional(&mut self, is_wanted: &dyn Fn(&OutcomeFact) -> bool) {
+        let all_runs: RunSet = self.sampled_runs().collect();
+        let is_of_all_runs = |it: &Statement<'_>| all_runs.iter().all(|run| it.runs.contains(run));
+        let mut lasting = self.statements.iter().filter(|it| it.has_lasting_harm());
+        if self.start.condition.is_none() || !lasting.any(is_of_all_runs) {
+            return;
+        }
+
+        let any_start = ChosenStart {
+            runs: all_runs.clone(),
+            condition: None,
+        };
+        let pooled = Self::new(
+            self.runs.clone(),
+            any_start,
+            self.describes_own_run,
+            is_wanted,
+        );
+        for statement in &mut self.statements {
+            let mut general = pooled.statements.iter().filter(|it| is_of_all_runs(it));
+            statement.needs_no_condition = general.any(|it| it.sentence == statement.sentence);
+        }
     }
 
     /// Groups the facts that have one key and are of one kind.
@@ -133,22 +160,27 @@ impl<'f> VariantSample<'f> {
             .iter()
             .map(|&(run, fact)| (run, self.runs[run].harm_of(fact)))
             .collect::<Vec<_>>();
-        let harms = self.described_values(&harms).into_iter().copied();
+        let mut harms = self.described_values(&harms).into_iter().copied();
 
         let mut sentence = sentence::for_facts(&facts, SubjectScope::Each);
         if let Some(count) = self.count_if_all_stay_up(group) {
             sentence = answer::every_service_stays_up(count as u64);
         }
+
+        // One sentence counts the failed requests of all runs, so it lasts only if they all do.
+        let mut harm = harms.clone().max().flatten();
         if group.first().topic == FactTopic::Requests
-            && harms
-                .clone()
-                .all(|it| it.is_some_and(|harm| harm.is_lasting))
+            && let Some(harm) = &mut harm
         {
-            sentence = answer::also_at_end(sentence);
+            harm.is_lasting = harms.all(|it| it.is_some_and(|it| it.is_lasting));
+            if harm.is_lasting {
+                sentence = answer::also_at_end(sentence);
+            }
         }
+
         Statement {
             keys: group.facts.iter().map(|(_, fact)| fact.key()).collect(),
-            harm: harms.max().flatten(),
+            harm,
             ..Statement::new(
                 StatementBasis::Facts(group.first()),
                 sentence,
@@ -234,6 +266,9 @@ impl OutcomeFact {
             && self.exits_with_zero == other.exits_with_zero
             && (self.meaning.is_same_kind(&other.meaning)
                 || (is_down_often(self) && is_down_often(other)));
-        is_same_outage || self.shares_sentence_with(other)
+        let has_other_error = self.topic == FactTopic::Failed
+            && self.cause != other.cause
+            && sentence::how_tasks_fail(self) != sentence::how_tasks_fail(other);
+        is_same_outage || (self.shares_sentence_with(other) && !has_other_error)
     }
 }

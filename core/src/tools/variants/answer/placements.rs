@@ -2,17 +2,19 @@
 
 use std::cmp::Reverse;
 
-use super::start::RunSet;
 use super::statement::VariantSample;
-use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::collections::FlatMap;
 use crate::run::scenario::FactTopic;
-use crate::state::message::{Message, answer, joined};
-use crate::tools::variants::facts::{OutcomeFact, VariantOutcome, sentence};
+use crate::state::message::{Message, answer, compare, joined};
+use crate::tools::variants::facts::{
+    FactValue, OutcomeFact, VariantOutcome, rounded_duration, sentence,
+};
 
 /// What the sentence can say, the worst first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum PossibleHarm {
     DataLost,
+    DataLeftBehind,
     StaysDown,
     QuorumLost,
     DownForAWhile,
@@ -33,6 +35,7 @@ impl PossibleHarm {
         }
 
         Some(match fact.topic {
+            FactTopic::Data if fact.meaning == FactValue::LeftBehind => Self::DataLeftBehind,
             FactTopic::Data => Self::DataLost,
             FactTopic::Outage if harm.is_some_and(|it| it.is_lasting) => Self::StaysDown,
             FactTopic::Outage => Self::DownForAWhile,
@@ -46,13 +49,18 @@ impl PossibleHarm {
         })
     }
 
-    fn clause(self, services: &FlatSet<&str>) -> Message {
-        let names = sentence::each_of(services.iter().copied());
+    /// Each of the `services` has the greatest amount of its facts.
+    fn clause(self, services: &FlatMap<&str, u64>) -> Message {
+        let names = sentence::each_of(services.keys().copied());
         match self {
             Self::DataLost => answer::can_lose_data(names),
+            Self::DataLeftBehind => answer::can_leave_data(names),
             Self::StaysDown => answer::can_stay_down(names),
             Self::QuorumLost => answer::can_lose_quorum(),
-            Self::DownForAWhile => answer::can_be_down(names),
+            Self::DownForAWhile => {
+                let longest_ns = services.values().copied().max().unwrap_or(0);
+                answer::can_be_down(names, compare::duration(rounded_duration(longest_ns)))
+            }
             Self::LacksReplicas => answer::can_lack_replicas(names),
             Self::UpdateFails => answer::update_can_fail(names),
             Self::RunsTwice => answer::can_run_twice(names),
@@ -70,29 +78,72 @@ pub(super) struct OtherStarts {
     pub(super) worst_run: usize,
 }
 
-/// Returns `None` if the runs with other starts have no harm, apart from those that all runs have.
-pub(super) fn harms_of_other_starts(sample: &VariantSample<'_>) -> Option<OtherStarts> {
-    let mut runs_by_harm: FlatMap<(PossibleHarm, &str), RunSet> = FlatMap::new();
+/// The runs in which one service has one harm, each with the amount of its fact.
+#[derive(Default)]
+struct HarmedRuns {
+    with_answered_start: FlatMap<usize, u64>,
+    with_other_start: FlatMap<usize, u64>,
+}
+
+impl HarmedRuns {
+    fn count(&self) -> usize {
+        self.with_answered_start.len() + self.with_other_start.len()
+    }
+
+    fn other_amount_max(&self) -> Option<u64> {
+        self.with_other_start.values().copied().max()
+    }
+
+    /// Whether another start has more than twice the amount of any run that the answer is about.
+    fn is_far_worse_elsewhere(&self) -> bool {
+        let answered = self.with_answered_start.values().copied().max();
+        self.other_amount_max() > answered.map(|it| it.saturating_mul(2))
+    }
+}
+
+fn runs_by_harm<'f>(sample: &VariantSample<'f>) -> FlatMap<(PossibleHarm, &'f str), HarmedRuns> {
+    let mut runs_by_harm: FlatMap<_, HarmedRuns> = FlatMap::new();
     for position in sample.sampled_runs() {
         let run = sample.runs[position];
         for fact in &run.facts {
-            if let Some(harm) = PossibleHarm::of_fact(run, fact) {
-                let runs = runs_by_harm.entry((harm, &fact.subject)).or_default();
-                runs.insert(position);
+            let Some(harm) = PossibleHarm::of_fact(run, fact) else {
+                continue;
+            };
+
+            let runs = runs_by_harm.entry((harm, &*fact.subject)).or_default();
+            if sample.is_counted(position) {
+                runs.with_answered_start.insert(position, fact.amount);
+            } else {
+                runs.with_other_start.insert(position, fact.amount);
             }
         }
     }
+    runs_by_harm
+}
 
-    let mut services_by_harm: FlatMap<PossibleHarm, FlatSet<&str>> = FlatMap::new();
-    let mut worst_by_run: FlatMap<usize, PossibleHarm> = FlatMap::new();
-    for ((harm, service), runs) in runs_by_harm {
+/// Returns `None` if the runs with other starts have no harm, apart from those that all runs have
+/// to a like extent.
+pub(super) fn harms_of_other_starts(sample: &VariantSample<'_>) -> Option<OtherStarts> {
+    let mut services_by_harm: FlatMap<PossibleHarm, FlatMap<&str, u64>> = FlatMap::new();
+    let mut worst_by_run: FlatMap<usize, (PossibleHarm, Reverse<u64>)> = FlatMap::new();
+    for ((harm, service), runs) in runs_by_harm(sample) {
         let is_side_effect = harm >= PossibleHarm::RequestsFail && !services_by_harm.is_empty();
-        if is_side_effect || runs.len() == sample.sampled_runs().len() {
+        let is_outage = harm == PossibleHarm::DownForAWhile;
+        let is_known = runs.count() == sample.sampled_runs().len()
+            && !(is_outage && runs.is_far_worse_elsewhere());
+        if is_side_effect || is_known {
             continue;
         }
-        for run in runs.into_iter().filter(|&run| !sample.is_counted(run)) {
-            services_by_harm.entry(harm).or_default().insert(service);
-            worst_by_run.entry(run).or_insert(harm);
+
+        if let Some(amount) = runs.other_amount_max() {
+            let services = services_by_harm.entry(harm).or_default();
+            services.insert(service, amount);
+        }
+        for (run, amount) in runs.with_other_start {
+            // The replay shows the longest outage, which the sentence states.
+            let rank = (harm, Reverse(if is_outage { amount } else { 0 }));
+            let worst = worst_by_run.entry(run).or_insert(rank);
+            *worst = rank.min(*worst);
         }
     }
 

@@ -103,7 +103,7 @@ pub(crate) fn replies(
     } else {
         model_run(&starts)
     };
-    let samples: Vec<VariantSample<'_>> = starts
+    let mut samples: Vec<VariantSample<'_>> = starts
         .iter()
         .zip(&printed)
         .map(|(starts, &variant)| {
@@ -116,11 +116,17 @@ pub(crate) fn replies(
     } else {
         choose_run(&starts, &samples)
     };
+    for sample in &mut samples {
+        sample.quote_findings_of(shown);
+    }
 
+    let is_about_managers = samples.iter().any(|it| it.runs[shown].affects_managers());
     let mut short: Vec<_> = samples
         .iter()
         .zip(&printed)
-        .map(|(sample, &variant)| VariantAnswer::short(sample, shown, &contrasts[variant]))
+        .map(|(sample, &variant)| {
+            VariantAnswer::short(sample, shown, &contrasts[variant], is_about_managers)
+        })
         .collect();
     let groups: Vec<Option<usize>> = printed.iter().map(|&it| partition.group_of(it)).collect();
     tell_apart(&mut short, &groups, &deciding);
@@ -317,7 +323,7 @@ impl ShownRun {
 
 /// Returns the other endings of an answer as sentences that count their runs.
 fn ending_sentences(answer: &VariantAnswer<'_, '_>) -> Vec<Message> {
-    let stated = answer.sentences();
+    let stated = answer.stated_sentences();
     let others = answer.other_endings();
     others
         .endings

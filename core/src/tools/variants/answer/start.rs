@@ -89,6 +89,8 @@ pub(super) struct VariantStarts<'f> {
     pub(super) outlines: Vec<RunOutline<'f>>,
     /// The services that some run harms.
     at_risk: FlatSet<&'f str>,
+    /// The most steps that have no effect in one run.
+    idle_step_count_max: usize,
 }
 
 impl<'f> VariantStarts<'f> {
@@ -100,6 +102,7 @@ impl<'f> VariantStarts<'f> {
             .map(|((_, service, _), _)| *service)
             .collect();
         Self {
+            idle_step_count_max: runs.iter().map(|it| it.idle_step_count).max().unwrap_or(0),
             runs,
             outlines,
             at_risk,
@@ -114,11 +117,14 @@ impl<'f> VariantStarts<'f> {
         self.runs[run].fates.as_ref().map_or(&[], |it| &it.strikes)
     }
 
-    /// Counts the events of a run that have something to act on.
+    /// Counts the events of a run that have something to act on, as far as chance decides that.
     pub(super) fn effect_count(&self, run: usize) -> usize {
         let strikes = self.strikes(run).iter();
-        let misses_registry = self.runs[run].fates.iter().any(|it| it.misses_registry);
-        strikes.filter(|it| !it.task_counts.is_empty()).count() + usize::from(misses_registry)
+        let outcome = self.runs[run];
+        let misses_registry = outcome.fates.iter().any(|it| it.misses_registry);
+        strikes.filter(|it| !it.task_counts.is_empty()).count()
+            + usize::from(misses_registry)
+            + (self.idle_step_count_max - outcome.idle_step_count)
     }
 
     /// Narrows the runs down to the start that is most worth showing, and returns those of each

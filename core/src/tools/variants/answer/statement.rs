@@ -6,7 +6,7 @@ use crate::run::moments::comparison::{NodeFate, TaskFate};
 use crate::run::report::finding::FindingSeverity;
 use crate::run::scenario::FactTopic;
 use crate::state::message::{Message, answer};
-use crate::tools::variants::facts::{FactHarm, FactKey, OutcomeFact, VariantOutcome};
+use crate::tools::variants::facts::{FactHarm, FactKey, OutcomeFact, VariantOutcome, sentence};
 use crate::tools::variants::table::is_frequent;
 
 /// What a statement is made from.
@@ -29,6 +29,9 @@ pub(super) struct Statement<'f> {
     pub(super) runs: RunSet,
     pub(super) keys: FlatSet<FactKey<'f>>,
     pub(super) harm: Option<FactHarm>,
+    /// Whether the sentence, with its numbers, is true of the runs of all starts. It is only worked
+    /// out for a variant with a condition, in which all runs have a lasting harm.
+    pub(super) needs_no_condition: bool,
 }
 
 impl<'f> Statement<'f> {
@@ -39,6 +42,7 @@ impl<'f> Statement<'f> {
             runs,
             keys: FlatSet::new(),
             harm: None,
+            needs_no_condition: false,
         }
     }
 
@@ -61,6 +65,10 @@ impl<'f> Statement<'f> {
 
     pub(super) fn is_task_change(&self) -> bool {
         matches!(self.basis, StatementBasis::Tasks(fate) if fate != TaskFate::Kept)
+    }
+
+    pub(super) fn has_lasting_harm(&self) -> bool {
+        self.harm.is_some_and(|it| it.is_lasting)
     }
 
     pub(super) fn is_grave(&self) -> bool {
@@ -120,12 +128,28 @@ impl VariantSample<'_> {
         is_frequent(self.count(runs), self.total())
     }
 
-    /// Whether a statement is a lasting harm that holds without the condition of the answer too.
-    pub(super) fn outlasts_condition(&self, statement: &Statement<'_>) -> bool {
-        self.start.condition.is_some()
-            && statement.harm.is_some_and(|it| it.is_lasting)
-            && !statement.is_on(FactTopic::Requests)
-            && self.sampled_runs().all(|run| statement.runs.contains(&run))
+    /// Lets a statement that quotes a finding quote that of the `shown` run, or else that of the run
+    /// which a report offers as its example.
+    pub(super) fn quote_findings_of(&mut self, shown: usize) {
+        for index in 0..self.statements.len() {
+            let statement = &self.statements[index];
+            if !statement.is_on(FactTopic::Notice) && !statement.is_on(FactTopic::Pitfall) {
+                continue;
+            }
+
+            let run = if statement.runs.contains(&shown) {
+                shown
+            } else {
+                self.example(&statement.runs)
+            };
+            let mut facts = self.runs[run].facts.iter();
+            if let Some(fact) = facts.find(|it| statement.keys.contains(&it.key()))
+                && let quoted = sentence::for_fact(fact)
+                && quoted != statement.sentence
+            {
+                self.statements[index].sentence = answer::or_much_the_same(quoted);
+            }
+        }
     }
 
     pub(super) fn named_run(&self, run: usize) -> NamedRun {
@@ -169,15 +193,11 @@ impl VariantSample<'_> {
 
     /// Returns the sentence of a statement, with its count unless it is true of the whole start.
     pub(super) fn counted_sentence(&self, statement: &Statement<'_>) -> Message {
-        let mut sentence = in_runs(
+        let sentence = in_runs(
             statement.sentence.clone(),
             self.count(&statement.runs),
             self.total(),
         );
-        if self.outlasts_condition(statement) {
-            sentence = answer::with_any_placement(sentence);
-        }
-
         if statement.harm.is_some() || statement.is_on(FactTopic::Failed) {
             answer::harm(sentence)
         } else {

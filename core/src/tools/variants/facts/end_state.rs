@@ -373,7 +373,7 @@ fn failed_tasks_fact(
     moments: &RunMoments<'_>,
 ) -> Option<OutcomeFact> {
     let failures = moments.task_failures(service);
-    let last_failure = match failures.iter().max_by_key(|it| it.at)?.kind {
+    let last_failure = match *failures.last()? {
         TriggerKind::Failed(error) => message::with_error(error),
         TriggerKind::FailedFor(error, hidden) => {
             cause::with_hidden_cause(message::with_error(error), hidden.message())

@@ -75,6 +75,9 @@ pub struct OutcomeFact {
     /// Whether the update that the fact is about is a rollback.
     #[serde(skip)]
     pub(crate) is_rollback: bool,
+    /// Whether the two containers that the fact is about write to the same data.
+    #[serde(skip)]
+    pub(crate) has_two_writers: bool,
     /// A hash of the whole output, if `value` hides a part of it.
     #[serde(skip)]
     pub(crate) unmasked_hash: Option<Box<blake3::Hash>>,
@@ -99,6 +102,7 @@ impl OutcomeFact {
             is_as_created: false,
             exits_with_zero: false,
             is_rollback: false,
+            has_two_writers: false,
             unmasked_hash: None,
         }
     }
@@ -189,6 +193,7 @@ impl OutcomeFact {
         self.topic == other.topic
             && course(self) == course(other)
             && self.exits_with_zero == other.exits_with_zero
+            && self.has_two_writers == other.has_two_writers
             && (self.is_loop() || is_same_outcome_kind(Some(self), Some(other)))
             && (may_mix_subjects || (self.subject == other.subject && self.place == other.place))
     }

@@ -14,7 +14,7 @@ use crate::base::collections::FlatSet;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::SimTime;
 use crate::run::moments::RunMoments;
-use crate::run::moments::comparison::{RunFates, TaskFate};
+use crate::run::moments::comparison::{NodeFate, RunFates, TaskFate};
 use crate::run::report::finding::FindingSeverity;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::rules::StatedRule;
@@ -102,6 +102,9 @@ pub struct VariantOutcome {
     /// Why the run cannot show the effect of a step or a change.
     #[serde(skip)]
     pub(crate) untried: Vec<Message>,
+    /// How many failures and repairs had nothing to act on.
+    #[serde(skip)]
+    pub(crate) idle_step_count: usize,
     /// The simulated bugs of Docker that have changed the run after its set-up.
     #[serde(skip)]
     pub(crate) bugs: FlatSet<EngineBug>,
@@ -144,6 +147,7 @@ impl VariantOutcome {
             mark: None,
             shown_run: None,
             untried: Vec::new(),
+            idle_step_count: simulation.idle_faults().len(),
             bugs: FlatSet::new(),
             answer: answer_for_single_run(worst),
             outcomes: Vec::new(),
@@ -189,6 +193,18 @@ impl VariantOutcome {
         self.first_event_at.is_some()
             || self.has_added_steps
             || slots.any(|it| it.fate != TaskFate::Kept)
+    }
+
+    /// Whether a manager is out of reach in the run, or the swarm is without a leader for a while.
+    pub(crate) fn affects_managers(&self) -> bool {
+        use NodeFate::{Drained, Paused, Reactivated, ReturnsEmpty};
+
+        let mut nodes = self.fates.iter().flat_map(|it| &it.nodes);
+        let is_manager_hit = nodes.any(|node| {
+            node.is_manager && !matches!(node.fate, Drained | Paused | Reactivated | ReturnsEmpty)
+        });
+        let leader = self.fact(FactTopic::Leader, "");
+        is_manager_hit || leader.is_some_and(|it| it.meaning != FactValue::Kept)
     }
 
     /// Whether the events have added all tasks of a service.

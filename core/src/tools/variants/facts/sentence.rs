@@ -96,8 +96,7 @@ pub(crate) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
         }
         Topic::Fewest => answer::lose_none(who, count),
         Topic::Shortage => answer::lack_replicas(who, count, span(&facts)),
-        Topic::Copies if fact.meaning == FactValue::TwoAtEnd => answer::end_twice(who, count),
-        Topic::Copies => answer::run_twice(who, count, span(&facts)),
+        Topic::Copies => on_copies(&facts, who, count),
         Topic::Data => answer::data_is(who, value),
         Topic::Update if fact.is_bad => answer::update_is(who, value),
         Topic::Update if fact.is_rollback => answer::rollback_does(who, value),
@@ -113,9 +112,7 @@ pub(crate) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
         Topic::Ports => answer::publish(who, count, value),
         Topic::Failed => {
             let worst = facts[facts.len() - 1];
-            let mut how = worst.cause.clone().unwrap_or_else(|| compare::value(""));
-            how.edit_texts(&shorten_error);
-            answer::tasks_fail(value, worst.amount, who, how)
+            answer::tasks_fail(value, worst.amount, who, how_tasks_fail(worst))
         }
         Topic::Replaced if has_names => answer::replaces(value),
         Topic::Replaced => answer::replaces_of(value, who),
@@ -156,6 +153,13 @@ pub(crate) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
         Topic::Expectation => answer::expectation(who, value),
         Topic::Notice | Topic::Pitfall => on_finding(&facts, value),
     }
+}
+
+/// Returns the words for the error of a fact on failed tasks.
+pub(crate) fn how_tasks_fail(fact: &OutcomeFact) -> Message {
+    let mut how = fact.cause.clone().unwrap_or_else(|| compare::value(""));
+    how.edit_texts(&shorten_error);
+    how
 }
 
 /// Keeps the first and the last clause of a long error. Docker puts its layers and their IDs in
@@ -208,6 +212,18 @@ fn on_final_tasks(fact: &OutcomeFact, who: Message, count: u64, value: Message) 
             }
             _ => answer::end_at(who, count, value),
         }
+    }
+}
+
+fn on_copies(facts: &[&OutcomeFact], who: Message, count: u64) -> Message {
+    let sentence = match facts[0].meaning {
+        FactValue::TwoAtEnd => answer::end_twice(who, count),
+        _ => answer::run_twice(who, count, span(facts)),
+    };
+    if facts[0].has_two_writers {
+        answer::with_shared_data(sentence)
+    } else {
+        sentence
     }
 }
 

@@ -271,7 +271,11 @@ impl<'r> FactSource<'r> {
         let count = if status.is_job {
             status.present().min(status.wanted)
         } else {
-            status.present() + placement::unreported_count(swarm, service)
+            // Even a task that they have deleted can still answer.
+            let available = uptime
+                .and_then(|it| it.series.last())
+                .map_or(0, |it| it.available);
+            available.max(status.present() + placement::unreported_count(swarm, service))
         };
 
         let value = final_task_count(swarm, service, &status, count);
@@ -406,16 +410,20 @@ impl<'r> FactSource<'r> {
             return;
         };
 
-        let value = if finding.is_over {
-            FactValue::TwoFor(rounded_duration(finding.lasting_ns))
-        } else {
-            FactValue::TwoAtEnd
-        };
         let moments = self
             .moments
             .get_or_init(|| RunMoments::new(self.simulation));
-        let cause = moments
-            .duplicates(service.id)
+        let duplicates = moments.duplicates(service.id);
+        // A finding ends when the managers delete a task, whose container may run on.
+        let is_lasting =
+            !finding.is_over || duplicates.iter().any(|it| it.time.end == SimTime::MAX);
+        let value = if is_lasting {
+            FactValue::TwoAtEnd
+        } else {
+            FactValue::TwoFor(rounded_duration(finding.lasting_ns))
+        };
+
+        let cause = duplicates
             .iter()
             .find(|it| it.time.contains(&finding.from) && it.marked_down.is_some())
             .and_then(|it| duplicate::explain(moments, it))
@@ -424,7 +432,13 @@ impl<'r> FactSource<'r> {
             amount: finding.lasting_ns,
             is_bad: true,
             cause: Some(cause),
-            harm: Some(FactHarm::of(finding)),
+            harm: Some(FactHarm {
+                is_lasting,
+                ..FactHarm::of(finding)
+            }),
+            // If two writers have come and gone, the containers at the end are others.
+            has_two_writers: finding.kind == FindingKind::TwoWriters
+                && !(is_lasting && finding.is_over),
             ..OutcomeFact::new(FactTopic::Copies, name, message::copies_of(name), value)
         });
     }

@@ -197,6 +197,7 @@ fn verdict(runs: &ExperimentRuns<'_>, open_questions: &[Vec<String>]) -> Verdict
     let all_runs = runs.first.iter().chain(runs.sampled);
     let bugs: FlatSet<_> = all_runs.flat_map(|run| &run.bugs).copied().collect();
     verdict.deciding_bugs = bugs.into_iter().map(DecidingBug::new).collect();
+    verdict.covers_several_runs = true;
     verdict
 }
 

@@ -3,7 +3,6 @@
 use super::rows::RowFacts;
 use super::sample::{FactSample, OutcomeGap};
 use crate::base::collections::StableSort as _;
-use crate::run::moments::comparison::NodeFate;
 use crate::run::scenario::FactTopic;
 use crate::tools::variants::facts::{FactKey, VariantOutcome};
 
@@ -32,7 +31,6 @@ pub(crate) struct VariantContrast<'r> {
     pub(crate) from_baseline: Vec<FactKey<'r>>,
     /// The output of the last command that only reads, if some variant does not run it.
     pub(crate) last_reading: Option<FactKey<'r>>,
-    pub(crate) affects_managers: bool,
 }
 
 impl<'r> VariantContrast<'r> {
@@ -43,14 +41,12 @@ impl<'r> VariantContrast<'r> {
         printed: &[usize],
     ) -> Vec<Self> {
         let from_others = differences_among(rows, variants, printed);
-        let affects_managers = affects_managers(rows, variants);
         let baseline = (0..variants.len()).find(|it| !printed.contains(it));
 
         let contrasts = variants.iter().enumerate().map(|(index, variant)| Self {
             from_others: from_others.clone(),
             from_baseline: baseline.map_or_else(Vec::new, |it| changed_state(rows, index, it)),
             last_reading: last_own_reading(variant, variants),
-            affects_managers,
         });
         contrasts.collect()
     }
@@ -136,17 +132,6 @@ fn last_own_reading<'r>(
         .iter()
         .all(|run| run.facts.iter().any(|it| it.key() == key));
     (!is_shared).then_some(key)
-}
-
-/// Whether a manager is out of reach in any variant, or the leader changes.
-fn affects_managers(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> bool {
-    use NodeFate::{Drained, Paused, Reactivated, ReturnsEmpty};
-
-    let fates = variants.iter().filter_map(|it| it.fates.as_ref());
-    let is_manager_hit = fates.flat_map(|it| &it.nodes).any(|it| {
-        it.is_manager && !matches!(it.fate, Drained | Paused | Reactivated | ReturnsEmpty)
-    });
-    is_manager_hit || rows.iter().any(|it| it.row.topic == FactTopic::Leader)
 }
 
 /// The indexes of variants in groups, and those of the rows that tell the groups apart.

@@ -18,9 +18,10 @@ use swarmlab_core::experiment::{
     Experiment, ExperimentResult, ShownRun, TimetableCell, TimetableRow, TimetableRowKind,
 };
 use swarmlab_core::report::document::DocumentPart;
+use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::SECOND;
+use swarmlab_core::time::SimTime;
 
 use self::film::Film;
 use self::phrases::{blanks, tail};
@@ -80,7 +81,7 @@ fn replay(experiment: &Experiment, seed: Option<u64>) -> (ParsedScenario, RunOpt
 }
 
 /// Plays the replay from row to row.
-fn assert_timetable(experiment: &Experiment, shown: &ShownRun, film: &Film) {
+fn assert_timetable(experiment: &Experiment, shown: &ShownRun, film: &Film, report: &str) {
     let (scenario, options) = replay(experiment, shown.seed);
     let mut run = Simulation::start(&scenario, &options).unwrap();
 
@@ -91,7 +92,7 @@ fn assert_timetable(experiment: &Experiment, shown: &ShownRun, film: &Film) {
         let at = rows[0].at_ns;
         run.run_until(at);
         for row in rows {
-            assert!(rows::is_true(row, film), "{at:?}: {}", row.text);
+            assert!(rows::is_true(row, film), "{at:?}: {}\n{report}", row.text);
             cells.extend(row.nodes.iter());
             counts.extend(row.services.iter());
         }
@@ -127,13 +128,7 @@ struct CountedClaim {
 /// Returns how many runs the answer is about: those that meet its condition, or else all.
 fn answered_run_count(result: &ExperimentResult) -> usize {
     let answer = result.variants[0].answer.to_string();
-    let mut sentences = answer.split(". ");
-    let condition = sentences.find_map(|it| {
-        blanks(
-            it,
-            "That is if {}, as in {} of {} runs|The rest holds if {}, as in {} of {} runs",
-        )
-    });
+    let condition = blanks(&answer, "{}, as in {} of {}");
     condition.map_or(SEED_COUNT.into(), |[_, count, _]| count.parse().unwrap())
 }
 
@@ -144,10 +139,10 @@ fn claims(result: &ExperimentResult) -> Vec<CountedClaim> {
     let mut claims = Vec::new();
     let mut add = |text: &str, run_count: usize, example| {
         for sentence in text.trim_end_matches(['.', ' ']).split(". ") {
-            if sentence.contains(", as in ") || sentence.contains(" with another placement, ") {
+            if sentence.starts_with("That is if ") || sentence.contains(" with another placement, ")
+            {
                 continue;
             }
-            let sentence = sentence.trim_end_matches(" with any placement");
             // What the runs cannot tell follows the condition, and so counts all of them.
             let (total, run_count) = if sentence.starts_with("Cannot tell") {
                 (SEED_COUNT.into(), SEED_COUNT.into())
@@ -163,7 +158,15 @@ fn claims(result: &ExperimentResult) -> Vec<CountedClaim> {
             });
         }
     };
-    add(&result.variants[0].answer.to_string(), total, None);
+    // What precedes a condition with `If` is said of all runs.
+    let answer = result.variants[0].answer.to_string();
+    match blanks(&answer, "{}. If {} runs: {}") {
+        Some([general, _, dependent]) => {
+            add(general, SEED_COUNT.into(), None);
+            add(dependent, total, None);
+        }
+        None => add(&answer, total, None),
+    }
 
     for part in result.document().parts {
         let DocumentPart::List(items) = part else {
@@ -200,14 +203,10 @@ fn printed_answer(result: &ExperimentResult) -> Vec<String> {
 }
 
 /// Asserts that a container comes or goes only beside a row that names it, or beside a step.
-/// Events within a second may share rows, and the rounds of a restart loop have none.
-fn assert_cells_have_texts(rows: &[TimetableRow]) {
+/// The rows of one instant share their cells.
+fn assert_cells_have_texts(result: &ExperimentResult, rows: &[TimetableRow]) {
     let mut cells: BTreeMap<&String, &TimetableCell> = BTreeMap::new();
-    for (index, row) in rows.iter().enumerate() {
-        // The first event of a folded row can lie among those that share this one.
-        let next = rows.get(index + 1);
-        let next_folded = next.filter(|it| it.kind == TimetableRowKind::Folded);
-
+    for row in rows {
         for (host, cell) in &row.nodes {
             let Some(before) = cells.insert(host, cell) else {
                 continue;
@@ -223,20 +222,17 @@ fn assert_cells_have_texts(rows: &[TimetableRow]) {
 
             for container in started.chain(ended).filter(|it| it.service.is_some()) {
                 let explains = |other: &TimetableRow| {
-                    let is_near = other.at_ns.0.abs_diff(row.at_ns.0) <= SECOND;
                     let is_named =
                         other.text.contains(&container.name) || other.text.contains(" more");
                     let is_of_containers = matches!(
                         other.kind,
                         TimetableRowKind::Effect | TimetableRowKind::Folded
                     );
-                    (is_near && (is_named || !is_of_containers))
-                        || (is_named
-                            && (other.text.contains(" replacement") || next_folded == Some(other)))
+                    other.at_ns == row.at_ns && (is_named || !is_of_containers)
                 };
                 assert!(
                     rows.iter().any(explains),
-                    "{} changes beside \"{}\"",
+                    "{} changes beside \"{}\"\n{result}",
                     container.name,
                     row.text
                 );
@@ -328,8 +324,31 @@ fn assert_similar_runs(
     );
 }
 
+/// Sentences are judged by `has_delayed_start`, so this holds that against the run without events.
+/// A start is late only if it is later than there, and certainly if no first task makes it.
+fn assert_late_starts(film: &Film, without_events: &Outcome) {
+    let uptimes = film.outcome.verdict.uptime.iter();
+    for (uptime, usual) in uptimes.zip(&without_events.verdict.uptime) {
+        // Beside an outage, no sentence speaks of the start.
+        let (Some(startup_ns), []) = (uptime.startup_ns, &uptime.outages[..]) else {
+            continue;
+        };
+
+        let running = &film.frame_at(SimTime(startup_ns)).containers;
+        let has_first_task = running.iter().any(|container| {
+            let first = film.tasks_of(&container.name).first().map(|it| it.id);
+            container.name.starts_with(&uptime.service) && container.task == first
+        });
+        if uptime.has_delayed_start {
+            assert!(Some(startup_ns) > usual.startup_ns, "{uptime:?}");
+        } else {
+            assert!(has_first_task, "{uptime:?}");
+        }
+    }
+}
+
 /// Returns whether the report has a sentence that is true of only some runs.
-fn assert_report(scenario: &ParsedScenario) -> bool {
+fn assert_report(scenario: &ParsedScenario, without_events: &ParsedScenario) -> bool {
     let experiment = Experiment::of(scenario, &RunOptions::default())
         .unwrap()
         .seeds(SEED_COUNT);
@@ -340,10 +359,17 @@ fn assert_report(scenario: &ParsedScenario) -> bool {
     let mut films = BTreeMap::new();
     for seed in scenario.seed..scenario.seed + u64::from(SEED_COUNT) {
         let (scenario, options) = replay(&experiment, Some(seed));
-        films.insert(seed, Film::new(&scenario, &options, &row_times));
+        let film = Film::new(&scenario, &options, &row_times);
+        assert_late_starts(&film, &Outcome::of_run(without_events, &options).unwrap());
+        films.insert(seed, film);
     }
-    assert_timetable(&experiment, shown, &films[&shown.seed.unwrap()]);
-    assert_cells_have_texts(&shown.timetable.rows);
+    assert_timetable(
+        &experiment,
+        shown,
+        &films[&shown.seed.unwrap()],
+        &result.to_string(),
+    );
+    assert_cells_have_texts(&result, &shown.timetable.rows);
 
     let claims = claims(&result);
     // A sentence may also be true of the runs that do not meet the condition.
@@ -354,14 +380,19 @@ fn assert_report(scenario: &ParsedScenario) -> bool {
         assert!(
             (claim.run_count..=claim.run_count + other_start_count).contains(&seeds.len())
                 && claim.example.as_ref().is_none_or(is_true),
-            "\"{}\" is claimed of {} runs, and true of {seeds:?}",
+            "\"{}\" is claimed of {} runs, and true of {seeds:?}\n{result}",
             claim.sentence,
             claim.run_count
         );
     }
     for sentence in printed_answer(&result) {
-        let is_true = sentences::is_true(&sentence, &films[&shown.seed.unwrap()]);
-        assert!(is_true, "\"{sentence}\" is not true of the shown run");
+        // A finding that differs between the runs is quoted from the shown one.
+        let exact = sentence.trim_end_matches(" (or much the same)");
+        let is_true = sentences::is_true(exact, &films[&shown.seed.unwrap()]);
+        assert!(
+            is_true,
+            "\"{sentence}\" is not true of the shown run\n{result}"
+        );
     }
     assert_similar_runs(shown, &films, &claims, other_start_count);
     claims.iter().any(|it| it.run_count < films.len())
@@ -372,7 +403,9 @@ proptest! {
 
     #[test]
     fn a_report_agrees_with_its_replays(drawn in runs()) {
-        let has_count = assert_report(&drawn.scenario(u64::MAX));
+        // A report and a film each follow one history of the swarm, and not always the same one.
+        prop_assume!(!drawn.may_fork_history());
+        let has_count = assert_report(&drawn.scenario(u64::MAX), &drawn.scenario(0));
         assert_premise!(has_count);
     }
 }

@@ -76,6 +76,7 @@ pub(super) fn is_true(row: &TimetableRow, film: &Film) -> bool {
         TimetableRowKind::Effect => {
             span(SimTime(at.0.saturating_sub(SECOND))).has_effect(&row.text)
         }
+        TimetableRowKind::Folded if row.text.starts_with("… (cut: ") => true,
         TimetableRowKind::Folded => span(film.first_event_at).has_effect(&row.text),
         TimetableRowKind::End => is_true_end(&row.text, film),
         _ => false,
@@ -278,7 +279,10 @@ impl RowSpan<'_> {
         };
 
         let (text, image) = tail(text, "; a task starts with ");
-        let [who] = blanks(text, "the same for {}|more happens to {}")?;
+        let [who] = blanks(
+            text,
+            "the same for {}|more happens to {}|{} keeps restarting|{} keep restarting",
+        )?;
         let has_start_with = |image: &str| {
             let mut started = self
                 .frame_pairs()
@@ -294,6 +298,7 @@ impl RowSpan<'_> {
     }
 
     fn has_start(&self, text: &str) -> Option<bool> {
+        let (text, _) = tail(text, ", after a long time in the state Preparing");
         let (text, delay) = tail(text, ", after the restart delay");
         let (text, host) = tail(text, " on ");
         let (text, image) = tail(text, " with ");
@@ -363,8 +368,15 @@ impl RowSpan<'_> {
         let tasks = names(who)
             .into_iter()
             .flat_map(|name| self.film.tasks_of(name));
-        let later = tasks
-            .filter(|it| it.status.timestamp >= self.from && it.status.state > TaskState::Running);
+        // Without a leader, the end of a container is not listed.
+        let has_ended = |task: &Task| {
+            let mut frames = self.film.frames.iter();
+            let last_run = frames.rfind(|frame| frame.runs(task.id));
+            let is_listed =
+                task.status.timestamp >= self.from && task.status.state > TaskState::Running;
+            is_listed || last_run.is_some_and(|it| (self.from..self.film.end().at).contains(&it.at))
+        };
+        let later = tasks.filter(|task| has_ended(task));
         later.count() >= count.parse().unwrap()
     }
 

@@ -2,9 +2,9 @@
 
 use swarmlab_core::cause::EffectKind;
 use swarmlab_core::model::{Task, TaskState, UpdateState};
-use swarmlab_core::time::{SECOND, briefly, parse_duration};
+use swarmlab_core::time::parse_duration;
 
-use super::film::{Film, FilmFrame};
+use super::film::Film;
 use super::phrases::{blanks, counts, holds_for, lasts, names, tail};
 use super::slots::{FilmedFate, FilmedSlot};
 use crate::results::moments::ask;
@@ -201,12 +201,14 @@ fn on_failures(sentence: &str, film: &Film) -> Option<bool> {
         .iter()
         .filter(|slot| slot.service == service)
         .flat_map(|slot| film.tasks_of(slot.name))
-        .filter(|task| task.status.state > TaskState::Running && film.was_wanted_to_its_end(task))
+        .filter(|task| task.status.state > TaskState::Running)
         .filter(|task| !task.status.err.is_empty() || was_unhealthy(task))
         .collect();
 
     // A report does not count the tasks that a fault has ended, which have other errors.
-    let is_certain = |task: &Task| is_stated(task) && !task.status.err.is_empty();
+    let is_certain = |task: &Task| {
+        is_stated(task) && !task.status.err.is_empty() && film.was_wanted_to_its_end(task)
+    };
     let mut possible_counts =
         failed.iter().filter(|it| is_certain(it)).count().max(1)..=failed.len();
     Some(
@@ -320,27 +322,32 @@ fn on_nodes(sentence: &str, film: &Film) -> Option<bool> {
 }
 
 fn on_service(sentence: &str, film: &Film) -> Option<bool> {
+    let (sentence, shared_data) = tail(sentence, ", which write to the same data");
     let end = film.end();
     // The finding has one time with two containers, which may last until the end.
-    let twice_ns = |service: &str| {
-        let of_kind = |kind| film.finding(kind, service);
-        let text = &of_kind("two-writers")
-            .or_else(|| of_kind("runs-twice"))?
-            .text;
-        parse_duration(tail(tail(text, ", because").0, " for ").1?).ok()
+    let twice = |service: &str| {
+        let writers = film.finding("two-writers", service);
+        match shared_data {
+            Some(_) => writers,
+            None => film
+                .finding("runs-twice", service)
+                .filter(|_| writers.is_none()),
+        }
     };
-    let ends_twice = |service: &str| {
-        let slot = format!("{service}.1");
-        let has_two = |frame: &&FilmFrame| {
-            let containers = frame.containers.iter();
-            containers.filter(|it| it.is_called(&slot)).count() > 1
-        };
-        let first = film.frames.iter().rev().take_while(has_two).last();
-        first
-            .zip(twice_ns(service))
-            .is_some_and(|(first, twice_ns)| {
-                briefly(end.at.since(first.at)).abs_diff(twice_ns) < SECOND
-            })
+    let twice_ns = |service: &str| {
+        parse_duration(tail(tail(&twice(service)?.text, ", because").0, " for ").1?).ok()
+    };
+    // Absent unless a slot has two containers at the end.
+    let shares_node_at_end = |service: &str| {
+        let of_service = end
+            .containers
+            .iter()
+            .filter(|it| it.task.is_some() && it.name.starts_with(service));
+        let pairs = of_service
+            .clone()
+            .flat_map(|a| of_service.clone().map(move |b| (a, b)));
+        let duplicates = pairs.filter(|(a, b)| a.name == b.name && a.task != b.task);
+        duplicates.map(|(a, b)| a.host == b.host).max()
     };
 
     Some(
@@ -371,13 +378,19 @@ fn on_service(sentence: &str, film: &Film) -> Option<bool> {
             sentence,
             "{} ends with two containers|{} end with two containers",
         ) {
-            holds_for(who, ends_twice)
+            holds_for(who, |service| {
+                // The volume of web is local, so only containers on one node share it.
+                let has_volume = service == "web";
+                shares_node_at_end(service).map(|it| it && has_volume)
+                    == Some(shared_data.is_some())
+            })
         } else if let Some([who, time]) = blanks(
             sentence,
             "{} has two containers for {}|{} have two containers for {}",
         ) {
             holds_for(who, |service| {
-                twice_ns(service).is_some_and(|it| lasts(time, it)) && !ends_twice(service)
+                twice_ns(service).is_some_and(|it| lasts(time, it))
+                    && shares_node_at_end(service).is_none()
             })
         } else {
             let [who, running, wanted] = blanks(
@@ -386,15 +399,15 @@ fn on_service(sentence: &str, film: &Film) -> Option<bool> {
             )?;
             holds_for(who, |service| {
                 let slots = film.slots();
-                let alive = slots.iter().filter(|it| {
-                    it.service == service
-                        && end
-                            .wanted_tasks(it.name)
-                            .iter()
-                            .any(|task| end.runs(task.id))
-                });
-                counts(running, alive.count() as u64)
-                    && counts(wanted, film.uptime(service).series.last().unwrap().desired)
+                let alive = slots
+                    .iter()
+                    .filter(|slot| slot.service == service)
+                    .flat_map(|slot| end.wanted_tasks(slot.name))
+                    .filter(|task| end.runs(task.id));
+                // A task also counts if it answers although the managers have given it up.
+                let last = film.uptime(service).series.last().unwrap();
+                counts(running, last.available.max(alive.count() as u64))
+                    && counts(wanted, last.desired)
             })
         },
     )

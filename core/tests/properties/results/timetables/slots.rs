@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use swarmlab_core::context::RecordKind;
 use swarmlab_core::model::{Task, TaskState};
 
 use super::film::{Film, FilmFrame};
@@ -58,26 +59,33 @@ impl Film {
             .find(|task| old.is_some_and(|it| it.id == task.id));
         let newest = self.tasks_of(name).pop().unwrap();
 
-        let fate =
-            if !end.services.contains_key(service) || newest.desired_state == TaskState::Remove {
-                old.map_or(FilmedFate::AddedAndRemoved, |_| FilmedFate::Removed)
-            } else if let Some(task) = kept {
-                if end.runs(task.id) || !self.frames.iter().any(|it| it.runs(task.id)) {
-                    FilmedFate::Kept
-                } else {
-                    FilmedFate::StoppedUnnoticed
-                }
-            } else if let Some(fate) = self.loop_fate(name, service) {
-                fate
+        // Scaling down can delete a task within the instant, so that no frame shows it as removed.
+        let is_scaled_away = newest.desired_state == TaskState::Remove
+            || (newest.desired_state <= TaskState::Running && !end.tasks.contains_key(&newest.id));
+
+        let has_stopped =
+            |task: &Task| !end.runs(task.id) && self.frames.iter().any(|it| it.runs(task.id));
+
+        let fate = if !end.services.contains_key(service) || is_scaled_away {
+            old.map_or(FilmedFate::AddedAndRemoved, |_| FilmedFate::Removed)
+        } else if let Some(task) = kept {
+            if has_stopped(task) {
+                FilmedFate::StoppedUnnoticed
             } else {
-                match (old, new) {
-                    (_, None) => FilmedFate::NotReplaced,
-                    (_, Some(new)) if new.node_id.is_none() => FilmedFate::Pending,
-                    (None, _) => FilmedFate::Added,
-                    (Some(old), _) if end.runs(old.id) => FilmedFate::Duplicated,
-                    (Some(old), _) => self.fate_of_replaced(old, name),
-                }
-            };
+                FilmedFate::Kept
+            }
+        } else if let Some(fate) = self.loop_fate(name, service) {
+            fate
+        } else {
+            match (old, new) {
+                (_, None) => FilmedFate::NotReplaced,
+                (_, Some(new)) if new.node_id.is_none() => FilmedFate::Pending,
+                (Some(old), _) if end.runs(old.id) => FilmedFate::Duplicated,
+                (_, Some(new)) if has_stopped(new) => FilmedFate::StoppedUnnoticed,
+                (None, _) => FilmedFate::Added,
+                (Some(old), _) => self.fate_of_replaced(old, name),
+            }
+        };
         FilmedSlot {
             name,
             service,
@@ -134,17 +142,24 @@ impl Film {
     pub(super) fn is_back_empty(&self, host: &str) -> bool {
         let slots = self.slots();
         let was_there = |slot: &FilmedSlot<'_>| {
-            self.host_of(slot.old) == Some(host) && slot.fate != FilmedFate::Removed
+            // The task of a restart loop wanders from node to node in any case.
+            let has_moved = matches!(slot.fate, FilmedFate::Replaced | FilmedFate::OutOfReach);
+            self.host_of(slot.old) == Some(host) && has_moved
         };
-        self.end().lists_as(host, "ready")
+        // After an election, a node is listed as unknown for a moment.
+        (self.end().lists_as(host, "ready") || self.end().lists_as(host, "unknown"))
             && self.end().nodes[host].spec.availability.as_str() == "active"
             && slots.iter().any(was_there)
             && slots.iter().all(|it| self.host_of(it.new) != Some(host))
     }
 
-    /// Whether a fault has struck a node.
+    /// Whether a fault has struck a node, or it was told to leave.
     pub(super) fn was_struck(&self, host: &str) -> bool {
-        self.faults().any(|(_, text)| text.contains(host))
+        let has_left = self.run.records().iter().any(|record| {
+            matches!(&record.what, RecordKind::Command { node: Some(node), line, .. }
+                if line == "docker swarm leave" && self.hosts[node] == host)
+        });
+        has_left || self.faults().any(|(_, text)| text.contains(host))
     }
 
     pub(super) fn is_back_unnoticed(&self, host: &str) -> bool {
