@@ -136,6 +136,14 @@ fn answered_run_count(answer: &str) -> u32 {
     share.split(' ').next().unwrap().parse().unwrap()
 }
 
+/// Splits an answer into the sentences on all runs, and those on the runs that meet its condition.
+fn split_at_condition(answer: &str) -> (&str, &str) {
+    match answer.split_once(". If ") {
+        Some((general, rest)) => (general, rest.split_once(" runs: ").unwrap().1),
+        None => ("", answer),
+    }
+}
+
 /// Whether a sentence has the counts and the nodes of its change, in each run that has that change.
 fn agrees(sentence: &str, change: ListedChange, answered_runs: &[&Vec<ListedSlot>]) -> bool {
     let runs: Vec<Vec<&ListedSlot>> = answered_runs
@@ -207,23 +215,27 @@ proptest! {
 
         let runs: Vec<_> = (1..=SEED_COUNT).map(|seed| listed_slots(&story, &changes, seed)).collect();
         let listed: BTreeSet<_> = runs.iter().flatten().map(|it| it.change).collect();
-        let stated: BTreeSet<_> = answer.split(". ").filter_map(stated_change).collect();
+        let (general, dependent) = split_at_condition(&answer);
+        let sentences = general.split(". ").chain(dependent.split(". "));
+        let stated: BTreeSet<_> = sentences.filter_map(stated_change).collect();
         prop_assert!(stated.is_subset(&listed), "{answer}");
 
         // An answer splits what a listing joins: whose container still runs, and why a task is gone.
         let splits_changes = changes.iter().any(|it| it.starts_with("partition="));
         assert_premise!(!stated.is_empty() && !splits_changes);
-        let claims: Vec<_> = answer
-            .split(". ")
-            .filter_map(|sentence| Some((sentence, stated_change(sentence)?)))
-            .filter(|&(_, change)| !splits_changes && change != ListedChange::Gone)
-            .collect();
+        let is_true_of = |text: &str, members: &[&Vec<ListedSlot>]| {
+            text.split(". ")
+                .filter_map(|sentence| Some((sentence, stated_change(sentence)?)))
+                .filter(|&(_, change)| !splits_changes && change != ListedChange::Gone)
+                .all(|(sentence, change)| agrees(sentence, change, members))
+        };
+        prop_assert!(is_true_of(general, &runs.iter().collect::<Vec<_>>()), "{answer}: {runs:?}");
 
         // The law in `starts` tests which runs meet a condition. Here, some such set has to agree.
         let mut sets = (0..1_u32 << SEED_COUNT).filter(|it| it.count_ones() == answered_run_count(&answer));
         let has_agreeing_set = sets.any(|set| {
             let members: Vec<_> = (0..runs.len()).filter(|it| set & (1 << it) != 0).map(|it| &runs[it]).collect();
-            claims.iter().all(|&(sentence, change)| agrees(sentence, change, &members))
+            is_true_of(dependent, &members)
         });
         prop_assert!(has_agreeing_set, "{answer}: {runs:?}");
     }
