@@ -96,7 +96,7 @@ pub(super) enum ContainerTurn<'r> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum StartWait {
     RestartDelay,
-    /// Its node has needed longer than the delay to pull the image or to join the networks.
+    /// The task's node has needed longer than the delay to pull the image or to join the networks.
     Preparation,
 }
 

@@ -127,7 +127,7 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
     }
 
     /// Returns the answer without a measure: the harms, and what is different at the end.
-    /// `is_about_managers` if the shown run of any variant affects them.
+    /// `is_about_managers` says whether the shown run of any variant affects the managers.
     pub(super) fn short(
         sample: &'s VariantSample<'f>,
         shown: usize,

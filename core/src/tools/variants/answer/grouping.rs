@@ -172,7 +172,7 @@ impl<'f> VariantSample<'f> {
         if group.first().topic == FactTopic::Requests
             && let Some(harm) = &mut harm
         {
-            harm.is_lasting = harms.all(|it| it.is_some_and(|it| it.is_lasting));
+            harm.is_lasting = harms.all(|run_harm| run_harm.is_some_and(|it| it.is_lasting));
             if harm.is_lasting {
                 sentence = answer::also_at_end(sentence);
             }

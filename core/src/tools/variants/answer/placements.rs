@@ -49,7 +49,7 @@ impl PossibleHarm {
         })
     }
 
-    /// Each of the `services` has the greatest amount of its facts.
+    /// Words the harm for some `services`, each with the greatest amount of its facts.
     fn clause(self, services: &FlatMap<&str, u64>) -> Message {
         let names = sentence::each_of(services.keys().copied());
         match self {
@@ -140,7 +140,7 @@ pub(super) fn harms_of_other_starts(sample: &VariantSample<'_>) -> Option<OtherS
             services.insert(service, amount);
         }
         for (run, amount) in runs.with_other_start {
-            // The replay shows the longest outage, which the sentence states.
+            // If the worst harm is an outage, the replay shows the longest one.
             let rank = (harm, Reverse(if is_outage { amount } else { 0 }));
             let worst = worst_by_run.entry(run).or_insert(rank);
             *worst = rank.min(*worst);

@@ -330,7 +330,10 @@ fn assert_late_starts(film: &Film, without_events: &Outcome) {
     let uptimes = film.outcome.verdict.uptime.iter();
     for (uptime, usual) in uptimes.zip(&without_events.verdict.uptime) {
         // Beside an outage, no sentence speaks of the start.
-        let (Some(startup_ns), []) = (uptime.startup_ns, &uptime.outages[..]) else {
+        if !uptime.outages.is_empty() {
+            continue;
+        }
+        let Some(startup_ns) = uptime.startup_ns else {
             continue;
         };
 

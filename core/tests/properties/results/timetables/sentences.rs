@@ -327,11 +327,12 @@ fn on_service(sentence: &str, film: &Film) -> Option<bool> {
     // The finding has one time with two containers, which may last until the end.
     let twice = |service: &str| {
         let writers = film.finding("two-writers", service);
-        match shared_data {
-            Some(_) => writers,
-            None => film
-                .finding("runs-twice", service)
-                .filter(|_| writers.is_none()),
+        if shared_data.is_some() {
+            writers
+        } else if writers.is_none() {
+            film.finding("runs-twice", service)
+        } else {
+            None
         }
     };
     let twice_ns = |service: &str| {
