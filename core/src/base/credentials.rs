@@ -155,7 +155,7 @@ fn joined(words: &[String]) -> String {
 }
 
 fn is_secret_name(name: &str) -> bool {
-    let name = name.to_ascii_uppercase();
+    let name = without_router(name).to_ascii_uppercase();
     let last_word = name.rsplit_once(['_', '-', '.']).map(|(_, last)| last);
     if last_word.is_some_and(|it| REFERENCE_ENDS.contains(&it)) {
         return false;
@@ -165,6 +165,19 @@ fn is_secret_name(name: &str) -> bool {
     NAME_PARTS.iter().any(|part| letters.contains(part))
         || last_word.is_some_and(|it| NAME_ENDS.contains(&it))
         || (letters.ends_with("PASS") && !letters.ends_with("BYPASS"))
+}
+
+/// Returns a label of Traefik from its option on. The name of a router or a service, as in
+/// `traefik.http.routers.token.rule`, says nothing about the value.
+fn without_router(name: &str) -> &str {
+    let option = name
+        .strip_prefix("traefik.")
+        .and_then(|it| it.splitn(4, '.').nth(3));
+    match option {
+        Some(option) if option.contains(".sticky.") => "",
+        Some(option) => option,
+        None => name,
+    }
 }
 
 /// Whether a value cannot be a credential, or only says where one is.
@@ -242,7 +255,7 @@ fn credential_at(
     let tail = &text[word.start..];
     // A key in PEM format has blanks and line breaks.
     if tail.starts_with("-----BEGIN") {
-        return Some(range_until(text, word.start, &[BREAK]));
+        return Some(pem_block(text, word.start));
     }
     if HASHES.iter().any(|prefix| tail.starts_with(prefix)) {
         return Some(value_at(text, word.start));
@@ -256,6 +269,18 @@ fn credential_at(
         .filter(|place| !is_harmless(&text[place.clone()]))
         .or_else(|| in_url(text, word.end))
         .or_else(|| is_token(text, &word, kind).then_some(word))
+}
+
+/// The key or certificate that begins at a place, up to its last line or else the end of its word.
+fn pem_block(text: &str, start: usize) -> Range<usize> {
+    const END: &str = "-----END";
+    const DASHES: &str = "-----";
+
+    let word = range_until(text, start, &[BREAK]);
+    let after_block = text[word.clone()]
+        .split_once(END)
+        .and_then(|(_, last_line)| last_line.split_once(DASHES));
+    start..word.end - after_block.map_or(0, |(_, after)| after.len())
 }
 
 /// The value in `password=VALUE`, `"token": "VALUE"` and `--password VALUE`.

@@ -2,8 +2,8 @@
 //! readers of YAML and Go templates.
 //!
 //! May use: nothing. Modules, each using only those before it: `budget`, `time`, `rng`, `go_map`,
-//! `collections`, `ids`, `units`, `escape`, `classified`, `credentials`, `kernel`, `diagnostic`,
-//! `mask`, `yaml`, `go_template`, `plural`.
+//! `collections`, `ids`, `units`, `escape`, `classified`, `credentials`, `placeholder`, `kernel`,
+//! `diagnostic`, `mask`, `yaml`, `go_template`, `plural`.
 
 pub(crate) mod budget;
 pub(crate) mod classified;
@@ -16,6 +16,7 @@ pub(crate) mod go_template;
 pub mod ids;
 pub mod kernel;
 pub(crate) mod mask;
+pub(crate) mod placeholder;
 pub(crate) mod plural;
 pub mod rng;
 pub mod time;

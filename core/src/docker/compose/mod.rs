@@ -8,9 +8,10 @@
 //! locations (`value`) until specs are made. Variables are replaced (`interpolate`, `template`),
 //! the tree is validated (`schema`) and brought into its normal form (`normal`, `volume`), and
 //! files are merged (`merge`). The table of keys (`tables`) drives these steps. `advice` has hints
-//! where docker only refuses, and `texts` tells which variables are used, and where. `outline`
-//! looks at a file before it is loaded, and `single_engine` is `docker compose`. `rewrite` types a
-//! change into the text of a file, around its `comments` and in its `style`.
+//! where docker only refuses, and `texts` tells which variables are used, and where. `literal` has
+//! the rest of a text. `outline` looks at a file before it is loaded, and `single_engine` is
+//! `docker compose`. `rewrite` types a change into the text of a file, around its `comments` and in
+//! its `style`.
 
 mod advice;
 mod comments;
@@ -18,6 +19,7 @@ mod convert;
 mod error;
 mod input;
 mod interpolate;
+mod literal;
 mod load;
 mod merge;
 mod normal;
@@ -44,6 +46,7 @@ pub use convert::{
     LABEL_IMAGE, StackFile, StackNetwork, StackNetworks, configs, networks, scoped, secrets,
 };
 pub(crate) use error::ComposeError;
+pub(crate) use literal::LiteralText;
 pub(crate) use load::{
     FileUse, env_files, file_uses, load_files, parse_env_line, referred_files, require_images,
 };
@@ -52,8 +55,8 @@ pub(crate) use outline::StackOutline;
 pub(crate) use rewrite::{TreeEdit, comment_on, rewrite};
 pub(crate) use single_engine::{commands_for, files_for, shell_for};
 pub(crate) use texts::{
-    StackText, TextsOfStack, VariableInText, env_file_values, stack_texts, stray_dollar_lines,
-    unset_variables, variable_uses,
+    ScalarsOfFile, StackText, TextsOfStack, VariableInText, env_file_values, stack_texts,
+    stray_dollar_lines, unset_variables, variable_uses,
 };
 pub use types::{ServiceConfig, StackConfig};
 pub use yaml::to_yaml;

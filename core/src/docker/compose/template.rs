@@ -77,7 +77,7 @@ pub(super) fn expand<'v>(
 }
 
 /// Splits the text after a `$` into the body of a substitution, without braces, and what follows.
-fn split_substitution(text: &str) -> Option<(&str, &str)> {
+pub(super) fn split_substitution(text: &str) -> Option<(&str, &str)> {
     let Some(inside) = text.strip_prefix('{') else {
         return Some(text.split_at(body(text)?.len()));
     };

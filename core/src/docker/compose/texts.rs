@@ -5,6 +5,7 @@ use std::cell::Cell;
 use std::ops::Range;
 use std::sync::Arc;
 
+use super::input::ComposeInput;
 use super::parse::parse;
 use super::template::{SubstitutionError, expand};
 use super::value::{ComposeNode, ComposeValue};
@@ -29,6 +30,31 @@ pub(crate) struct TextsOfStack {
     pub(crate) unparsed_files: Vec<Arc<str>>,
 }
 
+/// The scalars of one file, read without variables.
+pub(crate) struct ScalarsOfFile {
+    /// The decoded text of the file.
+    pub(crate) source: String,
+    pub(crate) texts: Vec<StackText>,
+}
+
+impl ScalarsOfFile {
+    /// Returns `None` if the content is no mapping in YAML.
+    pub(crate) fn read(content: &str) -> Option<Self> {
+        let file = parse(content).ok()?;
+        let mut reader = TextReader {
+            client: &HostShells::default(),
+            texts: Vec::new(),
+            expanded_bytes: Cell::new(0),
+        };
+        reader.walk(&file.root, &mut Vec::new());
+
+        Some(Self {
+            source: ComposeInput::new(content).ok()?.text().to_owned(),
+            texts: reader.texts,
+        })
+    }
+}
+
 /// A scalar of a stack file, or a variable of one of its env files.
 #[derive(Clone, Debug)]
 pub(crate) struct StackText {
@@ -47,6 +73,8 @@ pub(crate) struct StackText {
     is_in_credential: bool,
     /// The text's line in the stack file.
     pub(crate) line: u32,
+    /// Where the stack file has the text, with its anchor and its quotes.
+    pub(crate) source: Range<usize>,
     /// The variables that are not set and have no default, so that docker takes them as empty.
     unset: Vec<String>,
     /// The variables that have no value, so that docker takes the default in the file.
@@ -80,6 +108,16 @@ impl StackText {
         vec![text.clone()]
     }
 
+    /// Splits a form of the text into the name and the value of its setting. An item of a list has
+    /// both, as in `NAME=VALUE`. Any other text is named by its key.
+    pub(crate) fn setting<'t>(&'t self, form: &'t str) -> (&'t str, &'t str) {
+        match form.split_once('=') {
+            Some(setting) if self.list.is_some() => setting,
+            _ if self.list.is_some() => (form, ""),
+            _ => (self.path.last().map_or("", String::as_str), form),
+        }
+    }
+
     /// Returns the unset variables that the user has to export.
     pub(crate) fn unset(&self) -> impl Iterator<Item = &String> {
         self.unset.iter().filter(|it| !self.is_stray(it))
@@ -99,7 +137,7 @@ impl StackText {
 
     /// Whether an unset variable is more likely the rest of a value with a `$` in it, as in
     /// `k9$plum`.
-    fn is_stray(&self, name: &str) -> bool {
+    pub(super) fn is_stray(&self, name: &str) -> bool {
         let is_free = |key: &String| FREE_KEYS.contains(&key.as_str()) || key.starts_with("x-");
         if !self.path.iter().any(is_free) {
             return false;
@@ -222,6 +260,7 @@ fn environment_text(
         list: None,
         is_in_credential: false,
         line,
+        source: 0..0,
         unset: Vec::new(),
         defaulted: Vec::new(),
     }
@@ -339,6 +378,7 @@ impl TextReader<'_> {
 
         self.texts.push(StackText {
             line: node.span.line,
+            source: node.span.range(),
             unset: self.unset_among(&variables, &written),
             defaulted: self.defaulted_among(&variables),
             path: path.to_vec(),

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use super::error::{ControlError, GrpcCode};
 use crate::base::collections::FlatMap;
 use crate::base::ids::{ConfigId, ObjectId, SecretId};
+use crate::shell::file_text;
 use crate::state::context::Context;
 use crate::state::model::{
     Annotations, Config, Data, FileReference, Labels, Meta, RuntimeOptions, Secret, TaskSpec,
@@ -208,7 +209,11 @@ pub fn update_data<T: DataObject>(
     };
 
     // Empty data is unknown, so the new data may be equal to it.
-    let changes_data = !current.data().is_empty() && current.data() != data;
+    let changes_data = !current.data().is_empty()
+        && current.data() != data
+        && !context
+            .digests
+            .stands_for(&file_text(current.data()), &file_text(data));
     if current.annotations().name != annotations.name || changes_data {
         return Err(ControlError::invalid("only updates to Labels are allowed"));
     }

@@ -108,13 +108,16 @@ pub(crate) fn update_service_as(
     form: SpecForm,
 ) -> Result<(), Classified<ControlError>> {
     // Remedies and the run's settings change every spec that is sent.
-    let spec = amend(context, spec);
+    let mut spec = amend(context, spec);
     let form = form.fitted_to(&spec);
 
     validate::spec(&spec)?;
     let Some(current) = context.store.service(id).cloned() else {
         return Err(not_found(context, id).into());
     };
+    for stored in std::iter::once(&current.spec).chain(&current.previous_spec) {
+        context.digests.keep_placeholders(stored, &mut spec);
+    }
     check_update(context, &current, seen_version, &spec)?;
     charge_budget(context, &spec, Some(&current.spec))?;
 

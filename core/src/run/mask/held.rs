@@ -1,5 +1,5 @@
-//! Finds the secrets that something holds before it is shared or stored. Links, exports, saved
-//! files and the storage of a local page all ask [`find_secrets`].
+//! Finds the secrets that something holds before it is stored. The mode of a file and the storage
+//! of a local page both depend on [`find_secrets`].
 //!
 //! The check matches patterns, so it misses a password without a telling name or flag.
 
@@ -17,7 +17,7 @@ const SIGNS: [&str; 6] = [
     " -e",
     "export ",
 ];
-/// Parts of the names that are listed first, since a warning cuts a long list short.
+/// Parts of the names that are listed first, since a message cuts a long list short.
 const URGENT_NAME_PARTS: [&str; 6] = ["credential", "key", "pass", "pwd", "secret", "token"];
 
 /// Something that is about to be shared or stored.
@@ -64,13 +64,18 @@ pub fn find_secrets(contents: &[SharedContent<'_>]) -> HeldSecrets {
         }
     }
 
+    order_by_urgency(&mut held.names);
+    held
+}
+
+/// Leaves each name once, with the likely credentials first.
+pub(super) fn order_by_urgency(names: &mut Vec<String>) {
     let mut seen = FlatSet::new();
-    held.names.retain(|name| seen.insert(name.clone()));
-    held.names.order_by_key(|name| {
+    names.retain(|name| seen.insert(name.clone()));
+    names.order_by_key(|name| {
         let name = name.to_ascii_lowercase();
         !URGENT_NAME_PARTS.iter().any(|part| name.contains(part))
     });
-    held
 }
 
 impl HeldSecrets {

@@ -9,9 +9,9 @@
 //! typed line, a field of a spec or what a program has printed, and never to its own words. The run
 //! itself does not read the mask. `finished` is for results that were made without one.
 //!
-//! A link or an export cannot be masked, because it has to run. `held` says which secrets it has.
-//! Both `held` and the mask call `written`, whose patterns are in `assignments` and `piped`. So
-//! reports hide every value for which an export warns.
+//! What is saved or shared cannot be masked, because it has to run. It gets `placeholders`, and
+//! `held` says whether it still has secrets. These and the mask all call `written`, whose patterns
+//! are in `assignments` and `piped`.
 //!
 //! Left out: a value that a program has encoded or computed with.
 
@@ -19,7 +19,9 @@ mod assignments;
 mod held;
 mod ordinary;
 mod piped;
+mod placeholders;
 mod scenario;
+mod seen;
 mod stack;
 #[cfg(test)]
 mod tests;
@@ -28,6 +30,7 @@ mod values;
 mod written;
 
 pub use held::{HeldSecrets, SharedContent, find_secrets};
+pub use placeholders::{Audience, PlaceholderRequest, WithPlaceholders, with_placeholders};
 pub(crate) use stack::{StackWords, is_word_separator};
 pub use values::KnownValues;
 pub(crate) use values::mask_for_field;

@@ -6,7 +6,7 @@ use crate::base::collections::StableSort as _;
 use crate::base::credentials;
 use crate::docker::cli::Invocation;
 use crate::docker::cli::values::FlagValue;
-use crate::docker::compose::{LABEL_IMAGE, env_file_values, variable_uses};
+use crate::docker::compose::{FileUse, LABEL_IMAGE, env_file_values, variable_uses};
 use crate::run::scenario::{Action, Claim, Existing, ParsedScenario, Scenario, SshCall, addressed};
 use crate::run::simulation::follow_calls;
 use crate::shell::{Call, HostShells, Line, Shell, WORKING_DIRECTORY, absolute};
@@ -319,6 +319,7 @@ impl KnownValues {
             && secret_reader(&call.words).is_some()
         {
             self.add_input(input);
+            self.see_content(input, FileUse::Secret);
         }
 
         let Some(invocation) = Invocation::from_call(call) else {
@@ -373,6 +374,11 @@ impl KnownValues {
             ["secret", "create"] => {
                 let content = matches.args.get(1).and_then(|file| client.read(file).ok());
                 self.add_input(content.map_or("", |it| it));
+                self.see_content(content.map_or("", |it| it), FileUse::Secret);
+            }
+            ["config", "create"] => {
+                let content = matches.args.get(1).and_then(|file| client.read(file).ok());
+                self.see_content(content.map_or("", |it| it), FileUse::Config);
             }
             ["node", "update"] => {
                 for label in matches.texts("label-add") {
@@ -422,6 +428,20 @@ impl KnownValues {
         }
     }
 
+    /// Adds a variable that a command gives to a container.
+    fn add_given_variable(&mut self, name: &str, value: &str) {
+        self.add(ValueSource::Environment, name, value);
+        if let Some(seen) = &mut self.seen {
+            seen.variables.push((name.to_owned(), value.to_owned()));
+        }
+    }
+
+    fn see_content(&mut self, content: &str, usage: FileUse) {
+        if let Some(seen) = &mut self.seen {
+            seen.contents.push((content.to_owned(), usage));
+        }
+    }
+
     /// Adds the values of an option that takes plain text, whose meaning only its name tells.
     fn add_text_option(&mut self, option: &str, texts: &[String], client: &HostShells) {
         if FREE_OPTIONS.contains(&option) {
@@ -429,13 +449,16 @@ impl KnownValues {
         }
         for text in texts {
             match option {
-                "env" if text.contains('=') => self.add_environment(text),
+                "env" if let Some((name, value)) = text.split_once('=') => {
+                    self.add_given_variable(name, value);
+                }
                 // Without a value, docker passes on the variable of the shell.
                 "env" => self.add_variable(text, client.variable(text).unwrap_or_default()),
                 "env-file" => {
                     for (name, value) in env_file_values(client, text) {
-                        self.add(ValueSource::Environment, &name, &value);
+                        self.add_given_variable(&name, &value);
                     }
+                    self.see_content(client.read(text).map_or("", |it| it), FileUse::Variables);
                 }
                 "label" => self.add_route(text),
                 "name" => {
@@ -450,7 +473,7 @@ impl KnownValues {
 }
 
 /// Returns the content of a secret or a config as text.
-fn content_of(spec: &DataSpec) -> String {
+pub(super) fn content_of(spec: &DataSpec) -> String {
     String::from_utf8_lossy(&from_base64(&spec.data).unwrap_or_default()).into_owned()
 }
 
@@ -500,7 +523,7 @@ fn has_services(client: &HostShells, path: &str) -> bool {
 }
 
 /// Returns the names in `$NAME` and `${NAME}`.
-fn expanded_names(text: &str) -> impl Iterator<Item = &str> {
+pub(super) fn expanded_names(text: &str) -> impl Iterator<Item = &str> {
     let ends_name = |letter: char| !letter.is_ascii_alphanumeric() && letter != '_';
     text.split('$').skip(1).filter_map(move |after_dollar| {
         after_dollar.trim_start_matches('{').split(ends_name).next()

@@ -125,6 +125,14 @@ impl KnownValues {
         self.add_commands(&texts);
         self.add_secret_files(client, files, &texts);
         self.add_redeployed_services(&services, &texts, &words);
+
+        if let Some(seen) = &mut self.seen {
+            seen.of_stacks.extend(texts);
+            for (path, usage) in compose::file_uses(client, files) {
+                seen.contents
+                    .extend(client.read(&path).map(|it| (it.to_string(), usage)));
+            }
+        }
         words
     }
 
@@ -358,7 +366,7 @@ fn last_key(path: &[String]) -> &str {
 }
 
 /// Whether the value of a variable stays visible where `text` uses it.
-fn is_visible_variable(variable: &VariableInText, text: &StackText) -> bool {
+pub(super) fn is_visible_variable(variable: &VariableInText, text: &StackText) -> bool {
     let value = &text.expanded[variable.range.clone()];
     is_visible(&text.path) && !is_misplaced_password(service_key(&text.path), &variable.name, value)
 }
@@ -372,7 +380,7 @@ fn is_misplaced_password(key: Option<&str>, name: &str, value: &str) -> bool {
 }
 
 /// Returns `KEY` for a YAML path that begins with `services.NAME.KEY`.
-fn service_key(path: &[String]) -> Option<&str> {
+pub(super) fn service_key(path: &[String]) -> Option<&str> {
     match path {
         [services, _, key, ..] if services == "services" => Some(key),
         _ => None,
@@ -381,7 +389,7 @@ fn service_key(path: &[String]) -> Option<&str> {
 
 /// Whether the value at a YAML path stays visible, because it is an image, a number, a port or a
 /// name.
-fn is_visible(path: &[String]) -> bool {
+pub(super) fn is_visible(path: &[String]) -> bool {
     // A path begins with a section and the name of an object.
     let keys_in_object = path.get(2..).unwrap_or_default();
     let is_under = |key: &str| keys_in_object.iter().any(|it| it == key);

@@ -1,6 +1,7 @@
 //! Which values are hidden, and how widely each is searched for.
 
-use super::{ValueMask, ordinary};
+use super::seen::SeenTexts;
+use super::{ValueMask, ordinary, written};
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::credentials::{self, MASK};
 use crate::base::escape;
@@ -73,9 +74,52 @@ pub struct KnownValues {
     visible_variables: Vec<String>,
     /// The services that exist, and that no stack file has redeployed so far.
     pub(super) existing_services: Vec<ExistingServiceTexts>,
+    /// The texts that the values are from, if the caller wants them.
+    pub(super) seen: Option<SeenTexts>,
+}
+
+/// A credential, with the word that points to it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct PointedValue {
+    pub(super) value: String,
+    /// The last word before it, such as its option. Empty if its shape alone gives it away.
+    pub(super) lead: String,
+    /// Its variable or its option, if it has one.
+    pub(super) name: Option<String>,
+    /// Whether a parser has said where it ends.
+    pub(super) is_exact: bool,
 }
 
 impl KnownValues {
+    /// Starts without values, and keeps the texts that they are from for [`Self::take_seen`].
+    pub(super) fn keeping_texts() -> Self {
+        Self {
+            seen: Some(SeenTexts::default()),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn take_seen(&mut self) -> SeenTexts {
+        self.seen.take().unwrap_or_default()
+    }
+
+    /// Returns the names of images, objects and files.
+    pub(super) fn all_names(&self) -> impl Iterator<Item = &String> {
+        self.names.iter().chain(&self.kept)
+    }
+
+    /// Returns the credentials and the contents of secrets among the values, each once.
+    pub(super) fn credentials(&self) -> Vec<PointedValue> {
+        let mut credentials: Vec<_> = self
+            .values
+            .iter()
+            .filter_map(KnownValue::as_credential)
+            .collect();
+        credentials.order();
+        credentials.dedup();
+        credentials
+    }
+
     /// Keeps the values of a variable visible, for example because a sweep varies them.
     pub fn show(&mut self, variable: &str, values: &[String]) {
         self.visible_variables.push(variable.to_owned());
@@ -230,13 +274,8 @@ impl KnownValues {
             return;
         }
 
-        // The line may have a backslash before the letters that mean something to the shell.
-        let in_double_quotes = with_backslashes(content, "$`\"\\");
-        let without_quotes = with_backslashes(content, "$`\"\\' !#&()*;<>?|");
-        let mut forms = vec![content, &in_double_quotes, &without_quotes];
-        forms.dedup();
-
-        for form in forms {
+        for form in written_forms(content) {
+            let form = form.as_str();
             if form.contains(char::is_whitespace) {
                 self.add(ValueSource::Environment, "", form);
                 continue;
@@ -277,6 +316,22 @@ impl KnownValues {
     }
 }
 
+/// Returns the ways in which a line or a script may have a value, with quotes or backslashes for
+/// the letters that mean something to the shell.
+pub(super) fn written_forms(value: &str) -> Vec<String> {
+    let mut forms = vec![
+        value.to_owned(),
+        with_backslashes(value, "$`\"\\"),
+        with_backslashes(value, "$`\"\\' !#&()*;<>?|"),
+        value.replace('\'', "'\\''"),
+        value.replace('\n', "\\n"),
+        value.replace('$', "$$"),
+    ];
+    forms.order();
+    forms.dedup();
+    forms
+}
+
 /// Returns a text with a backslash before each of some letters.
 fn with_backslashes(text: &str, special_letters: &str) -> String {
     let mut escaped = String::new();
@@ -299,6 +354,33 @@ impl KnownValue {
     fn is_password(&self) -> bool {
         self.source == ValueSource::Pattern
             || credentials::is_named_password(&self.name, &self.value)
+    }
+
+    fn as_credential(&self) -> Option<PointedValue> {
+        let value = self.value.trim().to_owned();
+        if self.source != ValueSource::Pattern {
+            // The content of a secret has no name.
+            let is_content = self.source == ValueSource::Environment && self.name.is_empty();
+            return (is_content || self.is_password()).then(|| PointedValue {
+                value,
+                lead: self.name.clone(),
+                name: (!is_content).then(|| self.name.clone()),
+                is_exact: self.source != ValueSource::Written,
+            });
+        }
+
+        let name = written::credential_name(&self.before);
+        let lead = self
+            .before
+            .split_whitespace()
+            .rfind(|it| it.contains(|it| it != '"' && it != '\''));
+        let is_named = name.starts_with('-') || credentials::is_named_password(name, &value);
+        (!written::is_public(name, &self.before, &value)).then(|| PointedValue {
+            value,
+            lead: lead.unwrap_or_default().to_owned(),
+            name: (is_named && name != "-n").then(|| name.to_owned()),
+            is_exact: false,
+        })
     }
 
     /// Adds the searches that hide this value. A distinctive value is searched for everywhere. One

@@ -1,5 +1,5 @@
-//! Finds the secrets that stand in a text, without running it. The warning before something is
-//! shared names them, and reports hide their values, so that the two agree.
+//! Finds the secrets that stand in a text, without running it. Reports hide their values, and what
+//! is shared gets placeholders for its credentials.
 
 use super::assignments::{is_name_letter, named_values};
 use super::piped::{SECRET_CREATE, SWARM_UNLOCK, piped_secrets};
@@ -83,7 +83,7 @@ impl WrittenSecrets {
 }
 
 impl KnownValues {
-    /// Adds the values of all that a text would be said to hold before it is shared.
+    /// Adds the values of all that a text is found to hold.
     pub(super) fn add_written(&mut self, text: &str) {
         self.add_values_of(WrittenSecrets::find(text).values);
     }
@@ -95,7 +95,7 @@ fn without_closing(value: &str) -> &str {
 }
 
 /// Returns the word that points to a credential: its option, its key, or the start of its URL.
-fn credential_name(before: &str) -> &str {
+pub(super) fn credential_name(before: &str) -> &str {
     let line = before.rsplit('\n').next().unwrap_or_default();
     let mut words = line.rsplit(|letter: char| !is_name_letter(letter) && !":/".contains(letter));
     let word = words.find(|word| word.contains(char::is_alphanumeric));
@@ -104,7 +104,7 @@ fn credential_name(before: &str) -> &str {
 
 /// Whether something only looks like a credential. A page that took these for secrets could store
 /// hardly any lesson.
-fn is_public(name: &str, before: &str, value: &str) -> bool {
+pub(super) fn is_public(name: &str, before: &str, value: &str) -> bool {
     let is_reference = REFERENCES.split(' ').any(|it| it == name);
     let is_placeholder = value.starts_with('<') && value.ends_with('>');
     let has_port = value.contains("target=")

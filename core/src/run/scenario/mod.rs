@@ -425,6 +425,7 @@ fn from_file(
         has_realistic_ties: file.ties == Some(TieRule::Realistic),
         join_order: file.cluster.join_order,
         shared_paths: file.cluster.shared_paths.clone(),
+        digests: file.cluster.digests.clone().into(),
         // No file has these two. Tools set them later.
         edits: Vec::new(),
         mask: ValueMask::default(),
@@ -599,6 +600,7 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
         has_realistic_ties: _,
         join_order,
         shared_paths,
+        digests,
         // No file has these two.
         edits: _,
         mask: _,
@@ -622,6 +624,7 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
     let mut cluster = cluster::to_file(parsed);
     cluster.join_order = *join_order;
     cluster.shared_paths = shared_paths.clone();
+    cluster.digests.clone_from(digests);
     existing::to_file(&scenario.existing, &mut cluster);
 
     ScenarioFile {

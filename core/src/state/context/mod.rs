@@ -15,6 +15,7 @@ mod record;
 mod settings;
 mod shared_paths;
 mod state_facts;
+mod value_digests;
 
 pub use changed::Changed;
 pub(crate) use changed::{ChangedObjects, ContainerNews};
@@ -30,6 +31,7 @@ pub use recent::RecentChanges;
 pub use record::{RaftStep, Record, RecordKind, Trace};
 pub use settings::{Amendment, Components, Settings, Ties};
 pub(crate) use shared_paths::{SharedPaths, is_within};
+pub(crate) use value_digests::ValueDigests;
 
 use std::sync::Arc;
 
@@ -96,6 +98,8 @@ pub struct Context {
     pub(crate) image_memory: Arc<FlatMap<String, ImageMemory>>,
     /// The paths of the hosts in which all nodes see the same files.
     pub(crate) shared_paths: SharedPaths,
+    /// The digests of the values that the placeholders in specs and configs stand for.
+    pub(crate) digests: Arc<ValueDigests>,
     /// The ports of machines.
     pub ports: HostPorts,
     /// Recent changes of the store, for `docker events`.
@@ -191,6 +195,7 @@ impl Context {
             images: Images::new(&settings.images),
             image_memory: Arc::default(),
             shared_paths: SharedPaths::default(),
+            digests: Arc::default(),
             ports: HostPorts::default(),
             recent: RecentChanges::default(),
             changed: Changed::default(),

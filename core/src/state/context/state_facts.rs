@@ -36,6 +36,7 @@ impl HasStateFacts for Context {
             ids: _,
             image_memory: _,
             shared_paths: _,
+            digests: _,
             edits: _,
             mask: _,
             overrides: _,

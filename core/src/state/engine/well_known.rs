@@ -224,6 +224,14 @@ impl WellKnownImage {
         Some(&IMAGES[index])
     }
 
+    /// Whether the behaviour of any well-known image depends on the value of this variable.
+    pub(crate) fn any_reads(name: &str, value: &str) -> bool {
+        let is_needed = |entry: &String| entry.split_once('=') == Some((name, value));
+        IMAGES
+            .iter()
+            .any(|image| image.data_variable() == Some(name) || image.needs.iter().any(is_needed))
+    }
+
     /// The official image from whose name a reference is one typo away.
     pub(crate) fn meant_by(reference: &str) -> Option<&'static Self> {
         let (name, _) = repository_and_tag(reference);

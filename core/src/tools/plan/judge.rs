@@ -2,6 +2,7 @@
 
 use super::{DeploymentPlan, PlanOptions, Risk, RiskKind, Unplaced};
 use crate::base::mask::ValueMask;
+use crate::base::placeholder;
 use crate::docker::compose::{self, StackConfig};
 use crate::run::report::finding::{
     FindingDetail, FindingKind, FindingSeverity, RatedFinding, ServiceProblem, SubjectKind,
@@ -88,6 +89,34 @@ pub(super) fn assume_unseen(
         .filter(|(old, new)| depends_on_client(&old.spec, new))
         .map(|(_, new)| new.annotations.name.clone());
     verdict.assume(AssumptionKind::ClientVersion, with_reordered_ports);
+}
+
+/// Adds the assumption that variables have changed, if the cluster has placeholders without digests
+/// for them. Nothing tells whether they have.
+pub(super) fn assume_saved_values(plan: &mut DeploymentPlan, before: &Context, after: &Context) {
+    let services = after.store.services();
+    let unknown = services.flat_map(|service| unknown_variables(before, &service.spec));
+    plan.verdict.assume(AssumptionKind::SavedValue, unknown);
+}
+
+fn unknown_variables(before: &Context, new: &ServiceSpec) -> Vec<String> {
+    let Some(old) = before.store.service_by_name(&new.annotations.name) else {
+        return Vec::new();
+    };
+
+    let has_no_digest =
+        |placeholder: &str, _: &str| !before.digests.values.contains_key(placeholder);
+    let may_be_unchanged = |entry: &&String| {
+        let stored = &old.spec.task.container.env;
+        !stored.contains(entry)
+            && stored
+                .iter()
+                .any(|it| placeholder::fits(it, entry, &has_no_digest))
+    };
+    let entries = new.task.container.env.iter().filter(may_be_unchanged);
+    entries
+        .filter_map(|entry| Some(entry.split_once('=')?.0.to_owned()))
+        .collect()
 }
 
 /// Returns a service that the scenario lists as existing, unlike one that its steps create.

@@ -232,6 +232,7 @@ impl StackPlanner<'_> {
         if let Some(config) = config {
             judge::assume_unseen(plan, &before.kernel, self.scenario, config, self.options);
         }
+        judge::assume_saved_values(plan, &before.kernel, &after.swarm().kernel);
         // The routes come first, because `judge` turns them into findings and masks their names.
         routes::add_broken_routes(plan, before, after.swarm());
         judge::judge(

@@ -33,6 +33,7 @@ use std::fmt::Write as _;
 
 use crate::base::collections::{BTreeMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
+use crate::base::placeholder;
 use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::docker::compose::{self, FileUse};
 use crate::run::mask::KnownValues;
@@ -90,6 +91,8 @@ pub struct StackProject {
     missing: Vec<(String, FileUse)>,
     /// The missing files that were replaced by a placeholder.
     stand_ins: Vec<(String, FileUse)>,
+    /// The files whose content the cluster has only with placeholders.
+    saved_contents: Vec<String>,
     /// A `.env` beside a stack file.
     dot_env: Option<String>,
     /// The names of the variables that the user's cluster scenario or the command line sets.
@@ -217,6 +220,7 @@ impl StackProject {
         // Only secrets get placeholders. An empty env file would show as a change of the running
         // services.
         self.add_placeholder_files(cluster, &[FileUse::Secret]);
+        self.take_saved_contents(cluster);
         self.share_with(cluster);
         for stack in &mut self.stacks {
             stack.assumed = plan::assume_unread(cluster, &self.client, &stack.files);
@@ -253,6 +257,24 @@ impl StackProject {
             };
             self.give(&path, text.to_owned());
             self.stand_ins.push((path, usage));
+        }
+    }
+
+    /// Takes a cluster's copy of a secret or a config if that was saved with placeholders, and may
+    /// stand for the project's file. Docker would refuse any other content.
+    fn take_saved_contents(&mut self, cluster: &ParsedScenario) {
+        for stack in self.stacks.clone() {
+            for (path, usage) in compose::file_uses(&self.client, &stack.files) {
+                if usage != FileUse::Variables
+                    && let Some(saved) = cluster.files.get(&self.relative(&path))
+                    && let Some(real) = self.files.get(&path)
+                    && placeholder::find_all(real).next().is_none()
+                    && placeholder::fits(saved, real, &|_, _| true)
+                {
+                    self.give(&path, saved.clone());
+                    self.saved_contents.push(path);
+                }
+            }
         }
     }
 
@@ -400,6 +422,10 @@ impl StackProject {
     }
 
     fn assume_about_files(&self, verdict: &mut Verdict) {
+        verdict.assume(
+            AssumptionKind::Content,
+            self.saved_contents.iter().map(|it| self.relative(it)),
+        );
         verdict.assume(
             AssumptionKind::StandIn,
             self.stand_ins.iter().map(|(path, _)| self.relative(path)),

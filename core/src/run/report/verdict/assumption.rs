@@ -226,6 +226,9 @@ assumptions! {
     OlderEngine "older-engine",
         "the nodes run Docker 28; Docker 29 refuses the old API client of these proxies, which then have no routes",
         "Traefik from 2.11.31 or 3.6.1, or state your version with `--engine`";
+    SavedValue "saved-value",
+        "these variables have changed; the cluster's file has only placeholders for their values",
+        "an import, or `--save` with `--show-values`";
 }
 
 impl AssumptionKind {

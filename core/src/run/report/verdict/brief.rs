@@ -77,6 +77,7 @@ const NEVER_FOLDED: &[AssumptionKind] = &[
     AssumptionKind::Variable,
     AssumptionKind::Dollar,
     AssumptionKind::StandIn,
+    AssumptionKind::SavedValue,
     AssumptionKind::OtherFiles,
     AssumptionKind::ComposeFiles,
     AssumptionKind::Unsearched,

@@ -22,7 +22,7 @@ use crate::base::units::{Bytes, Cpus};
 use crate::base::yaml::NodeRef;
 use crate::state::api;
 use crate::state::chance::JoinOrder;
-use crate::state::context::SharedPaths;
+use crate::state::context::{SharedPaths, ValueDigests};
 use crate::state::engine::{EngineRelease, ImageBackend, InvalidEngine};
 use crate::state::model::{Availability, GenericResource, Labels, NodeRole, Platform, Plugin};
 
@@ -109,6 +109,9 @@ pub(super) struct ClusterFile {
     /// fail.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) snapshot: Option<super::ImportedState>,
+    /// The digests by which an imported cluster recognises the values behind its placeholders.
+    #[serde(skip_serializing_if = "ValueDigests::is_empty")]
+    pub(super) digests: ValueDigests,
 }
 
 /// A number of nodes with default names, or a list of nodes.
