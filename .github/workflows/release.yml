@@ -1,4 +1,4 @@
-# Builds the files of a release for a tag such as v0.8.0, and attaches them to a draft release.
+# Builds the files of a release for a tag such as v0.9.0, and attaches them to a draft release.
 #
 # Untested: the tests lint this file and run its packing steps on Linux x86-64 only.
 name: Release

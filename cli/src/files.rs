@@ -10,10 +10,12 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use swarmlab_core::import::{may_hold_secrets, shows_credentials};
+use swarmlab_core::mask::PlaceholderRequest;
 use swarmlab_core::scenario::ParsedScenario;
 
 use crate::claims;
 use crate::examples;
+use crate::placeholders;
 use crate::writable::{self, WriteMode};
 
 /// Reads a text file, or standard input for `-`.
@@ -184,7 +186,7 @@ pub(crate) enum Readers {
 
 impl Readers {
     /// Returns who may read the file of a scenario.
-    pub(crate) fn of(scenario: &ParsedScenario) -> Self {
+    fn of(scenario: &ParsedScenario) -> Self {
         Self::only_owner_if(may_hold_secrets(scenario))
     }
 
@@ -202,14 +204,18 @@ impl Readers {
     }
 }
 
-/// Writes a scenario. Refuses to replace a file that is not one, unless that is `forced`.
+/// Writes a scenario with its placeholders, and returns the names of what these stand for. Refuses
+/// to replace a file that is not a scenario, unless that is `forced`.
 pub(crate) fn write_scenario(
     path: &Path,
     scenario: &ParsedScenario,
+    request: &PlaceholderRequest,
     forced: bool,
-) -> io::Result<()> {
+) -> io::Result<Vec<String>> {
     check_replaceable(path, forced)?;
-    write_for(Readers::of(scenario), path, &scenario.to_yaml())
+    let replaced = placeholders::apply(scenario, request);
+    write_for(Readers::of(scenario), path, &replaced.yaml)?;
+    Ok(replaced.names)
 }
 
 /// Refuses a path that holds something other than a scenario, unless that is `forced`.

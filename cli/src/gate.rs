@@ -11,7 +11,7 @@ use swarmlab_core::shell::quoted;
 
 use crate::args::{self, Color};
 use crate::output::complain;
-use crate::{claims, files, input, mask, revise};
+use crate::{batch, claims, files, input, mask, revise};
 
 /// What the caller has said about findings.
 pub(crate) struct Gate<'a> {
@@ -61,6 +61,7 @@ impl<'a> Gate<'a> {
         let mut written = None;
         if let Some(path) = &self.arguments.accepted
             && let Some(reason) = &self.arguments.write_accepted
+            && is_complete(path)
         {
             match self.write(path, verdict, reason) {
                 Ok(accepted) => written = Some(accepted),
@@ -142,6 +143,19 @@ impl<'a> Gate<'a> {
         complain!("{}: {count} finding{plural} added", path.display());
         parse(&text, path, self.color)
     }
+}
+
+/// Whether the search has come to its end. The findings of one that was interrupted may be less
+/// severe than they are, so this says that none is written to `path`.
+fn is_complete(path: &Path) -> bool {
+    let is_interrupted = batch::is_interrupted();
+    if is_interrupted {
+        complain!(
+            "swarmlab: {} is not written, because the search was interrupted",
+            path.display()
+        );
+    }
+    !is_interrupted
 }
 
 /// Quotes a word of the command line. The value of `NAME=VALUE` is masked, unless it is a path.

@@ -27,6 +27,7 @@ pub mod loader;
 mod many;
 mod mask;
 mod output;
+mod placeholders;
 mod plugin;
 mod progress;
 #[doc(hidden)]
@@ -153,6 +154,7 @@ fn run_command(arguments: Arguments, command_line: &[String]) -> io::Result<Exit
 /// Sets up `--show-values` and `--allow-read` for the whole process, and calls the command.
 fn dispatch(arguments: Arguments, command_line: &[String]) -> io::Result<ExitCode> {
     mask::begin(arguments.show_values);
+    placeholders::begin();
     input::allow(&arguments.allow_read)?;
 
     match arguments.command {

@@ -2,7 +2,7 @@
 //!
 //! Whatever loads a scenario or a stack file for a report adds its values here, and gives the mask
 //! to the scenario. The core then hides them where a result quotes something. `shell`, `serve` and
-//! `learn` hide none: they stand in for docker.
+//! `learn` have no mask: they stand in for docker. `placeholders` is for what has to run.
 
 use std::fmt::Display;
 use std::io;

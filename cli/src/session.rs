@@ -3,22 +3,24 @@
 use std::io;
 
 use swarmlab_core::console::Console;
-use swarmlab_core::mask::ValueMask;
+use swarmlab_core::mask::{Audience, ValueMask};
 
 use crate::args::{Color, Swarm};
 use crate::input::{self, DEFAULT_NODES};
-use crate::mask;
 use crate::run_input::{RunInput, RunRequest};
+use crate::{mask, placeholders};
 
 /// Creates the console of a swarm. Without a file, `beginning` writes the scenario for a number of
-/// managers and workers. `None` if the scenario is invalid; the errors have been printed.
+/// managers and workers. If there is an `audience`, a file gets its placeholders. `None` if the
+/// scenario is invalid; the errors have been printed.
 pub(crate) fn start(
     swarm: &Swarm,
     beginning: impl FnOnce(u32, u32) -> String,
+    audience: Option<Audience>,
     color: Color,
 ) -> io::Result<Option<Console>> {
     if !swarm.files.is_empty() {
-        return start_from_files(swarm, color);
+        return start_from_files(swarm, audience, color);
     }
 
     let (managers, workers) = swarm.stacks.nodes.unwrap_or(DEFAULT_NODES);
@@ -38,7 +40,11 @@ pub(crate) fn start(
 }
 
 /// Starts a scenario before its first step, and stack files once they run.
-fn start_from_files(swarm: &Swarm, color: Color) -> io::Result<Option<Console>> {
+fn start_from_files(
+    swarm: &Swarm,
+    audience: Option<Audience>,
+    color: Color,
+) -> io::Result<Option<Console>> {
     let request = RunRequest {
         inputs: &swarm.stacks.inputs(&swarm.files),
         generated: swarm.stacks.generated_cluster(),
@@ -51,8 +57,11 @@ fn start_from_files(swarm: &Swarm, color: Color) -> io::Result<Option<Console>> 
     };
     source.eprint_stack_notes();
 
-    // A session stands in for docker, which hides no value.
-    let mut scenario = source.scenario.clone();
+    let mut scenario = match audience {
+        Some(audience) => placeholders::scenario_for(audience, &source.scenario)?,
+        None => source.scenario.clone(),
+    };
+    // A session stands in for docker, which hides no value that it has.
     scenario.set_mask(ValueMask::default());
     scenario.seed = swarm.seed.unwrap_or(scenario.seed);
 

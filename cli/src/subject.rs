@@ -16,7 +16,7 @@ use crate::batch::ScenarioAuthor;
 use crate::cluster::{self, ClusterText};
 use crate::output::{self, complain};
 use crate::stacks::{self, PlainFiles};
-use crate::{batch, files, input, mask};
+use crate::{batch, files, input, mask, placeholders};
 
 /// What stands for the path of the scenario that deploys stack files.
 const DEPLOYMENT: &str = "the stacks";
@@ -45,6 +45,9 @@ impl Sources {
             clusters.push(read_against(path)?);
         }
         refuse_several_clusters(&clusters, inputs)?;
+        for cluster in &clusters {
+            placeholders::note_written(&cluster.text);
+        }
 
         let cluster = if inputs.engine.from_docker {
             let redact = false;
@@ -151,8 +154,8 @@ fn read_against(path: &Path) -> io::Result<ClusterText> {
         let name = quoted(&path.to_string_lossy());
         return Err(io::Error::other(format!(
             "--against takes a cluster, but {name} is a stack file. Write a cluster that runs it \
-             with `swarmlab plan {name} --name STACK --save running.yaml`, and then pass \
-             `--name STACK --against running.yaml`"
+             with `swarmlab plan {name} --name STACK --save running.yaml --show-values`, and then \
+             pass `--name STACK --against running.yaml`"
         )));
     }
 

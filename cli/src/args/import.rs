@@ -34,7 +34,7 @@ pub(crate) struct Import {
     pub(crate) files: Vec<PathBuf>,
     #[command(flatten, next_help_heading = "Source")]
     pub(crate) engine: super::Engine,
-    /// Output file; default: standard output
+    /// Output file, which keeps the keys that you have added; default: standard output
     #[arg(long, short, value_name = "FILE", help_heading = WRITTEN)]
     pub(crate) output: Option<PathBuf>,
     /// Let --output replace a file that is not a scenario

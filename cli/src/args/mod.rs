@@ -77,7 +77,7 @@ pub(crate) struct Arguments {
     /// Let scenarios and stack files read this file or folder, too
     #[arg(long, global = true, value_name = "PATH", display_order = 900, help_heading = GENERAL)]
     pub(crate) allow_read: Vec<PathBuf>,
-    /// Show passwords and the values of variables
+    /// Show and save passwords and the values of variables
     #[arg(long, global = true, display_order = 900, help_heading = GENERAL)]
     pub(crate) show_values: bool,
 }

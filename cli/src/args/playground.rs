@@ -16,7 +16,8 @@ Examples:
   swarmlab playground --export site                 a folder for any static web server
 
 Listens on loopback, unless --listen names another address. Browsers keep saved work and progress per port, \
-so use the same one. With a FILE, only requests for a local name or that of --allow-host get an answer.";
+so use the same one. With a FILE, only the address that is printed opens it, with its token. An export has \
+placeholders for secret values.";
 
 #[derive(Debug, Args)]
 #[command(mut_arg("nodes", |it| it.requires("files")))]

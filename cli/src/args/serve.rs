@@ -15,7 +15,7 @@ Examples:
   swarmlab serve --speed 10 cluster.yaml  run ten times as fast as real time
 
 Listens on loopback, unless --listen names another address. Any client of the Docker Engine API can connect, \
-without a password; web pages cannot.";
+without a password; web pages cannot. So the secret values of a FILE are replaced by placeholders.";
 
 #[derive(Debug, Args)]
 pub(crate) struct Serve {

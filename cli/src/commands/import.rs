@@ -5,7 +5,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use swarmlab_core::diagnostic::Diagnostics;
-use swarmlab_core::import::ImportSummary;
+use swarmlab_core::import::{EarlierImport, ImportSummary};
+use swarmlab_core::mask::{Audience, PlaceholderRequest};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::{RunOptions, Simulation};
@@ -14,10 +15,7 @@ use crate::args::{self, Color};
 use crate::exit_code::ExitCode;
 use crate::files::Readers;
 use crate::output::{self, complain};
-use crate::{cluster, files, input};
-
-/// Maximum number of variables named in a warning.
-const PASSWORDS_SHOWN_MAX: usize = 3;
+use crate::{cluster, files, input, placeholders};
 
 /// Writes the scenario of a real cluster, from its engine or from saved output of `docker inspect`.
 pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode> {
@@ -34,19 +32,65 @@ pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode
     }
     arguments.images.set_as_defaults_of(&mut scenario);
 
-    let text = scenario.to_yaml();
+    // A redacted cluster has no real value left.
+    let mut replaced_names = Vec::new();
+    let mut text = if arguments.redact {
+        scenario.to_yaml()
+    } else {
+        let replaced = placeholders::apply(&scenario, &PlaceholderRequest::new(Audience::Importer));
+        replaced_names = replaced.names;
+        replaced.yaml
+    };
+
+    let mut kept_keys = Vec::new();
+    if let Some(path) = &arguments.output {
+        match earlier_import(path) {
+            Some(earlier) => {
+                let merged = earlier.merged_with(&text);
+                if !arguments.redact {
+                    text = merged.yaml;
+                    kept_keys = merged.kept_keys;
+                } else if !merged.kept_keys.is_empty() {
+                    return Err(unredacted_keys_error(path, &merged.kept_keys));
+                }
+            }
+            None => files::check_replaceable(path, arguments.force)?,
+        }
+    }
+
     // A scenario with mistakes is written all the same, so that it can be fixed.
     let code = validate(&text, arguments.output.as_deref(), color);
-
     match &arguments.output {
-        Some(path) => {
-            files::check_replaceable(path, arguments.force)?;
-            files::write_for(Readers::only_owner_if(!arguments.redact), path, &text)?;
-        }
+        Some(path) => files::write_for(Readers::only_owner_if(!arguments.redact), path, &text)?,
         None => output::write_document(&text)?,
     }
-    summarize(&ImportSummary::of(&scenario), arguments);
+
+    let summary = ImportSummary::of(&scenario);
+    complain!("Imported: {summary}.");
+    if !kept_keys.is_empty() {
+        complain!("Kept what you added to the file: {}.", kept_keys.join(", "));
+    }
+    placeholders::eprint_notice(&replaced_names);
+    eprint_next_command(&summary, arguments);
     Ok(code)
+}
+
+/// Reads the scenario that the output file has, if it has one.
+fn earlier_import(path: &Path) -> Option<EarlierImport> {
+    // Reading a pipe or a terminal would wait.
+    if !path.is_file() {
+        return None;
+    }
+    EarlierImport::read(&std::fs::read(path).and_then(files::text_of).ok()?)
+}
+
+fn unredacted_keys_error(path: &Path, keys: &[String]) -> io::Error {
+    io::Error::other(format!(
+        "{} is not replaced, because it has keys that --redact can neither keep nor redact: {}. \
+         Write to another file",
+        path.display(),
+        keys.join(", ")
+    ))
 }
 
 /// Prints the warnings or the mistakes that a simulation finds in the scenario for the file
@@ -90,14 +134,8 @@ fn sources(arguments: &args::Import) -> io::Result<Vec<(String, String)>> {
     files.iter().map(read).collect()
 }
 
-/// Prints what was imported and the next command, to standard error: the scenario may be on
-/// standard output.
-fn summarize(summary: &ImportSummary, arguments: &args::Import) {
-    if !arguments.redact && !summary.passwords.is_empty() {
-        warn_of_passwords(&summary.passwords);
-    }
-    complain!("Imported: {summary}.");
-
+/// Prints the next command to standard error, since the scenario may be on standard output.
+fn eprint_next_command(summary: &ImportSummary, arguments: &args::Import) {
     let stack = summary.stack.as_deref().unwrap_or("STACK");
     let file = quoted(&format!("{stack}.yml"));
     let name = quoted(stack);
@@ -110,17 +148,4 @@ fn summarize(summary: &ImportSummary, arguments: &args::Import) {
         }
         None => complain!("Next: save it with -o cluster.yaml, for swarmlab plan --against"),
     }
-}
-
-fn warn_of_passwords(variables: &[String]) {
-    let shown = &variables[..variables.len().min(PASSWORDS_SHOWN_MAX)];
-    let more = match variables.len() - shown.len() {
-        0 => String::new(),
-        more => format!(" and {more} more"),
-    };
-    complain!(
-        "The scenario has values that look like passwords: {}{more}.\n--redact replaces them, to \
-         share the file.",
-        shown.join(", ")
-    );
 }

@@ -2,6 +2,7 @@
 
 use std::io;
 
+use swarmlab_core::mask::Audience;
 use swarmlab_core::plan::{self, DeploymentPlan, PlanOptions};
 use swarmlab_core::project::{ReportSubject, StackProject};
 use swarmlab_core::scenario::ParsedScenario;
@@ -13,7 +14,7 @@ use crate::gate::Gate;
 use crate::report::{self, Report};
 use crate::stacks::PlainFiles;
 use crate::subject::Sources;
-use crate::{files, mask};
+use crate::{files, mask, placeholders};
 
 /// Rehearses the deployment of stack files, and reports what it changes and risks.
 pub(crate) fn run(
@@ -41,7 +42,10 @@ pub(crate) fn run(
     }
     if let Some(path) = &arguments.save {
         let scenario_with_deployment = plans.rehearsal();
-        files::write_scenario(path, &scenario_with_deployment, arguments.force)?;
+        let request = placeholders::request(Audience::Owner);
+        let names =
+            files::write_scenario(path, &scenario_with_deployment, &request, arguments.force)?;
+        placeholders::eprint_notice(&names);
     }
 
     // Each stack has a plan of its own so far, and the report is about all of them together.

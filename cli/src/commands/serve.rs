@@ -27,6 +27,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use swarmlab_core::console::{self, Console};
+use swarmlab_core::mask::Audience;
 use tokio::net::TcpListener;
 use tokio::sync::{Notify, mpsc};
 
@@ -100,7 +101,9 @@ impl Served {
 }
 
 pub(crate) fn run(arguments: &Serve, color: Color) -> io::Result<ExitCode> {
-    let Some(console) = session::start(&arguments.swarm, console::beginning, color)? else {
+    let audience = Some(Audience::Clients);
+    let Some(console) = session::start(&arguments.swarm, console::beginning, audience, color)?
+    else {
         return Ok(ExitCode::Input);
     };
 
@@ -108,7 +111,7 @@ pub(crate) fn run(arguments: &Serve, color: Color) -> io::Result<ExitCode> {
     let served = Arc::new(Served::new(console, arguments));
     if !served.address.is_loopback() {
         crate::output::complain!(
-            "warning: anyone who can reach {} can read and change this swarm, its secrets included",
+            "warning: anyone who can reach {} can read and change this swarm",
             served.address
         );
     }

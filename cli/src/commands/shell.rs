@@ -19,14 +19,15 @@ use rustyline::history::FileHistory;
 use rustyline::validate::Validator;
 use rustyline::{CompletionType, Config, Context, Editor, Helper};
 use swarmlab_core::console::{self, CallerRequest, Console};
+use swarmlab_core::mask::Audience;
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::time::SimTime;
 use swarmlab_core::{escape, shell};
 
 use crate::args::{Color, Shell};
 use crate::exit_code::ExitCode;
-use crate::files::Readers;
 use crate::output::{SafeStdout, complain};
-use crate::{files, input, output, session};
+use crate::{files, input, output, placeholders, session};
 use clock::TerminalClock;
 use editor::EditorCall;
 
@@ -35,7 +36,7 @@ pub(crate) fn run(arguments: &Shell, color: Color) -> io::Result<ExitCode> {
         Some(count) => console::machines_beginning(count),
         None => console::session_beginning(managers, workers),
     };
-    let Some(console) = session::start(&arguments.swarm, beginning, color)? else {
+    let Some(console) = session::start(&arguments.swarm, beginning, None, color)? else {
         return Ok(ExitCode::Input);
     };
 
@@ -130,7 +131,7 @@ fn run_guided(
     // Editors work on the files of a node, and not inside a container.
     let next = match EditorCall::parse(line) {
         Some(call) if !console.is_inside() => edit(console, &call)?,
-        _ => enter(console, line, clock)?,
+        _ => enter(console, line, clock, None)?,
     };
 
     if !matches!(next, Next::Exit) {
@@ -183,10 +184,12 @@ impl Next {
 /// Runs a line, and saves or loads files if the console requests it.
 ///
 /// `clock` is `Some` only on a terminal. There, the user is asked before a file is overwritten.
+/// If there is an `audience`, a file that is loaded gets its placeholders.
 pub(super) fn enter(
     console: &mut Console,
     line: &str,
     clock: Option<&Arc<TerminalClock>>,
+    audience: Option<Audience>,
 ) -> io::Result<Next> {
     let mut out = output::stdout(Color::Auto);
     if let Err(why) = bring_files(console, line) {
@@ -206,13 +209,11 @@ pub(super) fn enter(
         None => answer.exit_code == 0,
         Some(CallerRequest::Exit) => return Ok(Next::Exit),
         Some(CallerRequest::Save {
-            path,
-            text,
-            overwrites,
+            path, overwrites, ..
         }) => {
             let may_ask = clock.is_some();
             let saved = if overwrites || may_save_to(&path, may_ask)? {
-                save(console, &path, &text)
+                save(console, &path)
             } else {
                 FileReply::failure(format!("{path} exists; `save! {path}` overwrites it\n"))
             };
@@ -220,7 +221,7 @@ pub(super) fn enter(
             answer.exit_code == 0 && saved.succeeds
         }
         Some(CallerRequest::Load { path }) => {
-            let loaded = load(console, &path);
+            let loaded = load(console, &path, audience);
             print_now(&mut out, &loaded.text)?;
             loaded.succeeds
         }
@@ -256,18 +257,47 @@ impl FileReply {
     }
 }
 
-fn save(console: &Console, path: &str, text: &str) -> FileReply {
-    match files::write_for(Readers::of(&console.saved()), Path::new(path), text) {
-        Ok(()) => FileReply {
-            text: format!("saved in {path}\n"),
-            succeeds: true,
-        },
+fn save(console: &Console, path: &str) -> FileReply {
+    let session = console.saved();
+    let mut request = placeholders::request(Audience::owner_of_session(&session));
+    if session.lesson.is_some() {
+        // A hand-in is marked only if it has the files of its lesson.
+        request.written.push(console.source().clone());
+    }
+
+    // The user has agreed to replace whatever is there.
+    let forced = true;
+    match files::write_scenario(Path::new(path), &session, &request, forced) {
+        Ok(names) => {
+            let notice = placeholders::notice(&names).map(|it| it + "\n");
+            FileReply {
+                text: format!("saved in {path}\n{}", notice.unwrap_or_default()),
+                succeeds: true,
+            }
+        }
         Err(error) => FileReply::failure(format!("{error}\n")),
     }
 }
 
-fn load(console: &mut Console, path: &str) -> FileReply {
-    let text = match files::read_scenario(Path::new(path)) {
+/// Reads a scenario with the files beside it, and gives it the placeholders for an audience.
+fn text_for(audience: Audience, text: String, path: &Path) -> io::Result<String> {
+    let Ok((mut scenario, _)) = ParsedScenario::parse(&text) else {
+        // The console names the mistakes.
+        return Ok(text);
+    };
+    input::bring_files(&mut scenario, path)?;
+    Ok(placeholders::scenario_for(audience, &scenario)?.to_yaml())
+}
+
+fn load(console: &mut Console, path: &str, audience: Option<Audience>) -> FileReply {
+    let text = files::read_scenario(Path::new(path)).and_then(|text| {
+        placeholders::note_written(&text);
+        match audience {
+            Some(audience) => text_for(audience, text, Path::new(path)),
+            None => Ok(text),
+        }
+    });
+    let text = match text {
         Ok(text) => text,
         Err(error) => return FileReply::failure(format!("{error}\n")),
     };

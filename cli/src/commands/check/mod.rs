@@ -13,6 +13,7 @@ use swarmlab_core::explore::conclusion::{
 use swarmlab_core::explore::document::Extent;
 use swarmlab_core::explore::fault::{FailureKind, Kind};
 use swarmlab_core::explore::sequences::{SequenceBatch, SequenceSearch};
+use swarmlab_core::mask::Audience;
 use swarmlab_core::project::{StackProject, StackReview};
 use swarmlab_core::report::document::Document;
 use swarmlab_core::report::metrics::prometheus;
@@ -26,6 +27,7 @@ use crate::batch::{self, End, RunFeedback, Sink};
 use crate::exit_code::ExitCode;
 use crate::gate::{Gate, masked_word};
 use crate::output::{self, complain};
+use crate::placeholders;
 use crate::report;
 use crate::run_input::input_words;
 use crate::subject::Subject;
@@ -537,14 +539,22 @@ fn write_counterexamples(
     forced: bool,
 ) -> io::Result<()> {
     std::fs::create_dir_all(directory).map_err(|error| files::explained(directory, &error))?;
+    let request = placeholders::request(Audience::Owner);
+    let mut replaced_names = Vec::new();
+
     for (requirement, scenario) in counterexamples {
         let words: Vec<&str> = requirement
             .split(|c: char| !c.is_alphanumeric())
             .filter(|word| !word.is_empty())
             .collect();
         let path = claims::output_named(directory, &words.join("-"), "yaml");
-        files::write_scenario(&path, &scenario, forced)?;
+        for name in files::write_scenario(&path, &scenario, &request, forced)? {
+            if !replaced_names.contains(&name) {
+                replaced_names.push(name);
+            }
+        }
         complain!("written: {}", path.display());
     }
+    placeholders::eprint_notice(&replaced_names);
     Ok(())
 }

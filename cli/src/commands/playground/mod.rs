@@ -3,6 +3,7 @@
 mod page_files;
 mod single_file;
 mod start;
+mod token;
 
 use std::io::{self, Write as _};
 use std::net::SocketAddr;
@@ -16,12 +17,18 @@ use axum::response::{IntoResponse as _, Response};
 use axum::routing::get;
 
 use self::page_files::{PageFile, accepts_gzip};
+use self::single_file::PACKED_FILE;
 use self::start::Start;
+use self::token::AccessToken;
 use crate::args::{Color, Listen, Playground};
 use crate::exit_code::ExitCode;
 use crate::{files, guard, output};
 
 const INDEX: &str = "index.html";
+
+const LACKS_TOKEN: &str = "\
+This playground holds the files of its owner. Open the address that `swarmlab playground` has \
+printed, with its token.\n";
 
 const NOT_BUILT_IN: &str = "\
 this program was compiled without the page. Do one of these:
@@ -85,20 +92,23 @@ pub(crate) fn run(arguments: &Playground, color: Color) -> io::Result<ExitCode> 
 /// Serves the files of the page, or only its packed file if there is a document to start with.
 async fn serve(arguments: &Playground, start: Option<&Start>) -> io::Result<()> {
     let from = arguments.from.clone();
+    let mut query = String::new();
     let handler = if start.is_some() {
-        let html = Bytes::from(single_file::html(from.as_deref(), start)?);
-        let listen = arguments.listen.clone();
-        get(move |request: Request| async move { respond_with_start(html, &request, &listen) })
+        let site = PrivateSite {
+            with_start: single_file::html(from.as_deref(), start)?.into(),
+            without_start: single_file::html(from.as_deref(), None)?.into(),
+            token: AccessToken::generate()?,
+            listen: arguments.listen.clone(),
+        };
+        query = site.token.query();
+        get(move |request: Request| async move { site.respond(&request) })
     } else {
         get(move |request: Request| async move { respond(from.as_deref(), &request) })
     };
 
     let address = SocketAddr::new(arguments.listen.address, arguments.port);
     let listener = super::serve::listen(address).await?;
-    let url = format!("http://{}/", listener.local_addr()?);
-    if start.is_some_and(|it| it.may_hold_secrets) {
-        single_file::warn_of_secrets(&format!("the page at {url}"));
-    }
+    let url = format!("http://{}/{query}", listener.local_addr()?);
     let mut out = output::stdout(Color::Auto);
     writeln!(out, "{url} (Ctrl-C ends)")?;
     out.flush()?;
@@ -109,20 +119,36 @@ async fn serve(arguments: &Playground, start: Option<&Start>) -> io::Result<()> 
     }
 }
 
-/// The page holds the user's files, so no other site may read it, and no cache may keep it.
-fn respond_with_start(html: Bytes, request: &Request, listen: &Listen) -> Response {
-    if let Err(why) = guard::check(request, listen.address, &listen.allow_host) {
-        return (StatusCode::FORBIDDEN, why + "\n").into_response();
-    }
-    if !["", INDEX].contains(&request.uri().path().trim_start_matches('/')) {
-        return not_found();
-    }
+/// A playground that starts with the user's files, with their real values.
+#[derive(Clone)]
+struct PrivateSite {
+    with_start: Bytes,
+    /// The page for the links that are made in it.
+    without_start: Bytes,
+    token: AccessToken,
+    listen: Listen,
+}
 
-    let headers = [
-        (header::CONTENT_TYPE, content_type(INDEX)),
-        (header::CACHE_CONTROL, "no-store"),
-    ];
-    (headers, html).into_response()
+impl PrivateSite {
+    /// No other user and no other site may read the files, and no cache may keep them.
+    fn respond(self, request: &Request) -> Response {
+        if let Err(why) = guard::check(request, self.listen.address, &self.listen.allow_host) {
+            return (StatusCode::FORBIDDEN, why + "\n").into_response();
+        }
+
+        let html = match request.uri().path().trim_start_matches('/') {
+            "" | INDEX if self.token.is_in(request.uri()) => self.with_start,
+            "" | INDEX => return (StatusCode::FORBIDDEN, LACKS_TOKEN).into_response(),
+            PACKED_FILE => self.without_start,
+            _ => return not_found(),
+        };
+        let headers = [
+            (header::CONTENT_TYPE, content_type(INDEX)),
+            (header::CACHE_CONTROL, "no-store"),
+            (header::REFERRER_POLICY, "no-referrer"),
+        ];
+        (headers, html).into_response()
+    }
 }
 
 fn not_found() -> Response {

@@ -9,10 +9,10 @@ use super::page_files::PageFile;
 use super::start::{Start, StartDocument};
 use crate::args::Color;
 use crate::files::{self, Readers};
-use crate::output::{self, complain};
+use crate::{mask, output, placeholders};
 
 /// The name of the packed file among the files of the page.
-const PACKED_FILE: &str = "swarmlab.html";
+pub(super) const PACKED_FILE: &str = "swarmlab.html";
 /// The element for the start document begins with this tag. The build leaves `null` in it.
 const START_TAG: &str = r#"<script type="application/json" id="start-document">"#;
 /// The page has the same limit for files that are dropped on it.
@@ -36,8 +36,7 @@ pub(super) fn export(
     start: Option<&Start>,
     color: Color,
 ) -> io::Result<()> {
-    let may_hold_secrets = start.is_some_and(|it| it.may_hold_secrets);
-    let readers = Readers::only_owner_if(may_hold_secrets);
+    let readers = Readers::only_owner_if(start.is_some() && mask::is_off());
     files::write_for(readers, target, &html(from, start)?)?;
 
     let mut out = output::stdout(color);
@@ -53,18 +52,10 @@ pub(super) fn export(
     }
     out.flush()?;
 
-    if may_hold_secrets {
-        warn_of_secrets(&target.to_string_lossy());
+    if let Some(start) = start {
+        placeholders::eprint_notice(&start.replaced_names);
     }
     Ok(())
-}
-
-/// Warns that a file or an address hands out a start document with secrets.
-pub(super) fn warn_of_secrets(place: &str) {
-    complain!(
-        "swarmlab: {place} may hold the values of variables or secrets. \
-         Everyone who gets it can read them."
-    );
 }
 
 fn other_version_error() -> io::Error {

@@ -10,7 +10,7 @@ use serde::Serialize;
 use swarmlab_core::console::Console;
 use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::experiment::Experiment;
-use swarmlab_core::mask::{SharedContent, find_secrets};
+use swarmlab_core::mask::{Audience, PlaceholderRequest, WithPlaceholders};
 use swarmlab_core::pages::{BlockFailure, MarkdownPage, PlayedPage};
 use swarmlab_core::report::problems::{self, Problem};
 use swarmlab_core::scenario::ParsedScenario;
@@ -20,7 +20,7 @@ use crate::args::{Color, Playground};
 use crate::commands::run::page;
 use crate::output::complain;
 use crate::run_input::{RunInput, RunRequest};
-use crate::{examples, input, lessons, mask};
+use crate::{examples, input, lessons, mask, placeholders};
 
 /// What the page opens with.
 #[derive(Serialize)]
@@ -41,7 +41,22 @@ pub(super) struct Start {
     pub(super) document: StartDocument,
     /// The names of the other files whose content it includes.
     pub(super) included_files: Vec<String>,
-    pub(super) may_hold_secrets: bool,
+    /// The names of what its placeholders stand for.
+    pub(super) replaced_names: Vec<String>,
+}
+
+/// Returns a scenario as the start document has it. An export is for others, and gets placeholders.
+/// A page that is served is only for its owner, who needs the real text.
+fn packed(
+    arguments: &Playground,
+    scenario: &ParsedScenario,
+    request: &PlaceholderRequest,
+) -> WithPlaceholders {
+    if arguments.export.is_some() {
+        placeholders::apply(scenario, request)
+    } else {
+        WithPlaceholders::keeping_values(scenario, request)
+    }
 }
 
 /// Reads the files among the arguments. `None` if they are invalid; the errors have been printed.
@@ -65,7 +80,7 @@ pub(super) fn read(arguments: &Playground, color: Color) -> io::Result<Option<St
 
         if page::is_page(path) {
             refuse_stack_options("a page")?;
-            return read_page(path, color);
+            return read_page(arguments, path, color);
         }
         if let Some(lesson) = built_in_lesson(path) {
             refuse_stack_options("a lesson")?;
@@ -81,7 +96,7 @@ pub(super) fn read(arguments: &Playground, color: Color) -> io::Result<Option<St
         budget: Budget::RUN,
     };
     let source = RunInput::read(&request, color)?;
-    Ok(source.and_then(|source| from_scenario(source, color)))
+    Ok(source.and_then(|source| from_scenario(arguments, source, color)))
 }
 
 /// Returns the lesson that `swarmlab learn` knows by this name, unless a file or an example has it.
@@ -95,7 +110,7 @@ fn built_in_lesson(path: &Path) -> Option<Start> {
     Some(Start {
         document: StartDocument::Scenario { yaml },
         included_files: Vec::new(),
-        may_hold_secrets: false,
+        replaced_names: Vec::new(),
     })
 }
 
@@ -107,7 +122,7 @@ fn warn_of_failures(path: &Path, failures: &[String]) {
 }
 
 /// Packs a scenario with its files. `None` if it cannot start; the errors have been printed.
-fn from_scenario(source: RunInput, color: Color) -> Option<Start> {
+fn from_scenario(arguments: &Playground, source: RunInput, color: Color) -> Option<Start> {
     let scenario = &source.scenario;
     let failures = Console::start(scenario.clone(), Budget::RUN)
         .and_then(|_| scenario_failures(scenario))
@@ -124,15 +139,16 @@ fn from_scenario(source: RunInput, color: Color) -> Option<Start> {
     }
 
     // The author's own text keeps its comments, but lacks the version of `--engine`.
-    let yaml = if included_files.is_empty() && source.batch.settings.is_empty() {
-        source.batch.text
-    } else {
-        scenario.to_yaml()
-    };
+    let mut request = placeholders::request(Audience::Others);
+    if included_files.is_empty() && source.batch.settings.is_empty() {
+        request.source = Some(source.batch.text);
+    }
+
+    let packed = packed(arguments, scenario, &request);
     Some(Start {
-        may_hold_secrets: find_secrets(&[SharedContent::Text(&yaml)]).is_possible(),
-        document: StartDocument::Scenario { yaml },
+        document: StartDocument::Scenario { yaml: packed.yaml },
         included_files,
+        replaced_names: packed.names,
     })
 }
 
@@ -215,7 +231,7 @@ fn failed_blocks(played: PlayedPage) -> Vec<String> {
 }
 
 /// Reads a course page with its files. `None` if it is invalid; the errors have been printed.
-fn read_page(path: &Path, color: Color) -> io::Result<Option<Start>> {
+fn read_page(arguments: &Playground, path: &Path, color: Color) -> io::Result<Option<Start>> {
     let (markdown, page) = page::parse_file(path)?;
     let name = format!("the cluster of {}", path.display());
     let yaml = page::cluster_yaml(&page, path)?;
@@ -232,18 +248,18 @@ fn read_page(path: &Path, color: Color) -> io::Result<Option<Start>> {
     let begins_ns = page.begins_ns;
     let (played, files) = play_page(page, &markdown, cluster.console, path)?;
 
-    let mut contents = vec![
-        SharedContent::Scenario(&played.session),
-        SharedContent::Text(&markdown),
-    ];
-    contents.extend(files.values().map(|text| SharedContent::Text(text)));
-    let may_hold_secrets = find_secrets(&contents).is_possible();
+    let mut request = PlaceholderRequest::new(Audience::Others);
+    request.written.push(cluster.scenario);
+    request.page = Some(markdown.clone());
+    request.files.extend(files);
+    let packed = packed(arguments, &played.session, &request);
+    let files = BTreeMap::from_iter(packed.files);
 
     failures.extend(failed_blocks(played));
     warn_of_failures(path, &failures);
     Ok(Some(Start {
         included_files: files.keys().cloned().collect(),
-        may_hold_secrets,
+        replaced_names: packed.names,
         document: StartDocument::Page {
             markdown,
             files,

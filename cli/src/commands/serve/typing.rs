@@ -5,6 +5,7 @@
 
 use std::io::{self, BufRead as _};
 
+use swarmlab_core::mask::Audience;
 use tokio::sync::mpsc;
 
 use super::Served;
@@ -22,7 +23,7 @@ pub(super) fn type_lines(served: &Served, exit: &mpsc::Sender<()>) {
 
         let mut state = served.lock_at_present();
         let command = line.trim_end_matches(['\r', '\n']);
-        match shell::enter(&mut state.console, command, None) {
+        match shell::enter(&mut state.console, command, None, Some(Audience::Clients)) {
             Ok(Next::Line | Next::Failed) => {}
             Ok(Next::Exit) | Err(_) => {
                 let _ = exit.blocking_send(());

@@ -85,6 +85,7 @@ fn a_change_to_a_real_cluster_is_rehearsed() {
         3 |     "Spec": {
           |             ^
         Imported: 1 manager, 0 workers, 1 service.
+        Placeholders stand for the secret values of KEY. --show-values keeps the values.
         Next, with your stack file: swarmlab plan shop.yml --name shop --against FOLDER/cluster.yaml
     "#]].assert_eq(&stderr.replace(&*directory.to_string_lossy(), "FOLDER"));
     let (stdout, _, _) = run(

@@ -33,8 +33,16 @@ struct Saver {
     replaces: &'static [&'static str],
 }
 
-/// What a check writes into the scenario of a finding. That is one run, so it has no variants.
-const OF_A_FINDING: [&str; 5] = ["title", "description", "until", "expect", "variants"];
+/// What a check writes into the scenario of a finding. That is one run, so it has no variants. Only
+/// an import has digests.
+const OF_A_FINDING: [&str; 6] = [
+    "title",
+    "description",
+    "until",
+    "expect",
+    "variants",
+    "digests",
+];
 
 #[test]
 fn plan_loses_no_key() {
@@ -51,8 +59,9 @@ fn plan_loses_no_key() {
             ];
             written(text, directory, &arguments)
         },
-        // The end moves behind the deployment, and what was expected there stays before it.
-        replaces: &["until", "expect.when = End,"],
+        // The end moves behind the deployment, and what was expected there stays before it. Only an
+        // import has digests.
+        replaces: &["until", "expect.when = End,", "digests"],
     });
 }
 
@@ -108,6 +117,7 @@ fn the_search_for_sequences_loses_no_key() {
             "until",
             "expect",
             "variants",
+            "digests",
             "traffic.until",
         ],
     });

@@ -5,13 +5,15 @@ use proptest::sample::select;
 use serde_json::json;
 use swarmlab_core::console::Console;
 use swarmlab_core::import::may_hold_secrets;
-use swarmlab_core::mask::{SharedContent, find_secrets};
+use swarmlab_core::mask::{
+    Audience, PlaceholderRequest, SharedContent, find_secrets, with_placeholders,
+};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Budget;
 
 use crate::{law_case_count, run};
 
-/// Lines that hold the secret `VALUE`, each with the name under which a warning lists it.
+/// Lines that hold the secret `VALUE`, each with the name under which a message lists it.
 const LINES: [(&str, &str); 30] = [
     ("docker service create -d -e TOKEN=VALUE nginx", "TOKEN"),
     ("docker service create -d --env='word=VALUE' nginx", "word"),
@@ -110,7 +112,7 @@ proptest! {
     }
 
     #[test]
-    fn what_makes_an_export_warn_is_in_no_report(
+    fn a_secret_that_is_found_is_in_no_report(
         (line, _) in select(&LINES[..]),
         value in "zq[a-z]{4}[0-9]{2}(|[%+.#][a-z]{3})",
         place in 0..5_usize,
@@ -137,6 +139,52 @@ proptest! {
         prop_assert!(!hidden.contains(&value[..8]), "{}", hidden);
         // Every report quotes a question, so the value would be there.
         prop_assert!(place < 3 || report(&["--show-values"]).contains(&value[..8]));
+    }
+
+    #[test]
+    fn a_credential_is_replaced_wherever_its_line_stands(
+        (line, _) in select(&LINES[..]),
+        value in "zq[a-z]{4}[0-9]{2}",
+        place in 0..4_usize,
+    ) {
+        // A plain variable that the user has typed is no credential.
+        let line = line.replace("VALUE", &value).replace("word=", "password=").replace("WORD=", "WORD_TOKEN=");
+        let mut file = [
+            json!({"steps": [{"run": line}]}),
+            json!({"files": {"setup.sh": line}, "steps": [{"run": "sh setup.sh"}]}),
+            json!({"variants": [{"name": "a"}, {"name": "b", "steps": [{"run": line}]}]}),
+            json!({"variants": [{"name": "a"}, {"name": "b", "set": [format!("run={line}")]}]}),
+        ][place].take();
+        file["cluster"] = json!({"managers": 1});
+
+        let (scenario, _) = ParsedScenario::parse(&file.to_string()).expect("a scenario");
+        let replaced = with_placeholders(&scenario, &PlaceholderRequest::new(Audience::Others));
+        prop_assert!(!replaced.yaml.contains(&value), "{}", replaced.yaml);
+        prop_assert!(replaced.scenario().is_ok(), "{}", replaced.yaml);
+    }
+
+    #[test]
+    fn no_text_makes_placeholders_panic(
+        text in r#"(password|_KEY|--token|-p|mysql|-----BEGIN|-----END|placeholder-|[0-9A]|수|\x{a0}|://|\$|:-|</|[-\[\]{}=:,;#<>&*|'"\\ \n@]){0,16}"#,
+    ) {
+        let stack = json!({
+            "services": {"a": {"image": "a", "command": text, "entrypoint": [text, text], "env_file": "e",
+                "environment": [text, format!("PASSWORD={text}")], "labels": {"token": text}, "configs": ["c"]}},
+            "configs": {"c": {"file": "c"}},
+        });
+        let file = json!({
+            "cluster": {"managers": 1, "services": [{"Name": "b", "Labels": {"key": text},
+                "TaskTemplate": {"ContainerSpec": {"Image": "b", "Env": [text], "Args": [text, text]}}}]},
+            "files": {"a.yml": stack.to_string(), "b.yml": format!("services:\n a:\n  command: {text}"),
+                "c": format!("c {text}"), "e": format!("E={text}"), "f": text},
+            "steps": [{"run": "docker stack deploy -c a.yml a"}, {"run": format!("echo {text}")}],
+        });
+        if let Ok((scenario, _)) = ParsedScenario::parse(&file.to_string()) {
+            for audience in [Audience::Owner, Audience::Clients] {
+                let replaced = with_placeholders(&scenario, &PlaceholderRequest::new(audience));
+                prop_assert!(replaced.scenario().is_ok(), "{}", replaced.yaml);
+            }
+        }
     }
 
     #[test]

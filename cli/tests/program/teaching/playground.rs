@@ -7,7 +7,7 @@ use std::process::Stdio;
 use expect_test::expect;
 
 use crate::stack_files::projects::Project;
-use crate::{check, decode_output, program};
+use crate::{check, program};
 
 #[test]
 fn only_files_of_the_page_are_served() -> std::io::Result<()> {
@@ -52,7 +52,7 @@ fn a_directory_without_a_page_is_refused() {
 }
 
 #[test]
-fn a_page_with_a_file_warns_of_secrets_and_answers_no_other_site() -> std::io::Result<()> {
+fn a_page_with_a_file_answers_only_its_token_and_no_other_site() -> std::io::Result<()> {
     let packed = r#"<script type="application/json" id="start-document">null</script>"#;
     let stack = "services: {db: {image: app, environment: {PASSWORD: kumquat}}}";
     let project = Project::of(&[
@@ -64,38 +64,52 @@ fn a_page_with_a_file_warns_of_secrets_and_answers_no_other_site() -> std::io::R
     let mut server = program(&words.split(' ').collect::<Vec<_>>())
         .current_dir(&project.0)
         .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
         .spawn()?;
 
     let mut line = String::new();
     BufReader::new(server.stdout.take().expect("a pipe")).read_line(&mut line)?;
-    let get = |host: &str| -> std::io::Result<String> {
+    let get = |(host, path): (&str, &str)| -> std::io::Result<String> {
         let mut stream = TcpStream::connect(line.split('/').nth(2).unwrap_or_default())?;
-        write!(stream, "GET /?lang=ko HTTP/1.0\r\nHost: {host}\r\n\r\n")?;
+        write!(stream, "GET {path} HTTP/1.0\r\nHost: {host}\r\n\r\n")?;
         let mut answer = String::new();
         stream.read_to_string(&mut answer)?;
-        Ok(answer)
-    };
-    let answers = ["localhost", "class.test", "other.test"].map(get);
-    server.kill()?;
-    let (_, warnings, _) = decode_output(server.wait_with_output()?);
 
-    let [local, allowed, foreign] = answers;
-    for page in [local?, allowed?] {
+        let status = answer.split(' ').nth(1).unwrap_or_default();
+        let has_file = answer.contains("kumquat");
         assert!(
-            page.contains("docker stack deploy") && page.contains("kumquat"),
-            "{page}"
+            !has_file || answer.contains("cache-control: no-store"),
+            "{answer}"
         );
-        assert!(page.contains("cache-control: no-store"), "{page}");
-    }
-    let foreign = foreign?;
-    assert!(
-        foreign.starts_with("HTTP/1.0 403") && !foreign.contains("kumquat"),
-        "{foreign}"
-    );
-    assert!(
-        warnings.contains("may hold the values of variables or secrets"),
-        "{warnings}"
+        Ok(format!("{status} {has_file}"))
+    };
+    let query = line.split(['/', ' ']).nth(3).unwrap_or_default();
+    let printed = format!("/{query}&lang=ko");
+    let answers = [
+        ("localhost", &*printed),
+        ("class.test", &printed),
+        ("other.test", &printed),
+        ("localhost", "/"),
+        ("localhost", "/index.html?token="),
+        ("localhost", "/?token=00000000000000000000000000000000"),
+        ("localhost", "/swarmlab.html"),
+    ]
+    .map(get);
+    server.kill()?;
+    server.wait()?;
+
+    let answers: Vec<String> = answers.into_iter().collect::<Result<_, _>>()?;
+    let refused = "403 false";
+    assert_eq!(
+        answers,
+        [
+            "200 true",
+            "200 true",
+            refused,
+            refused,
+            refused,
+            refused,
+            "200 false"
+        ]
     );
     Ok(())
 }

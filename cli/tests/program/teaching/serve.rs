@@ -528,3 +528,49 @@ fn events_with_an_invalid_filter_are_refused() {
     assert!(head.starts_with("HTTP/1.1 400"), "{head}");
     assert!(String::from_utf8_lossy(&body).contains("invalid filter"));
 }
+
+#[test]
+fn clients_read_placeholders_for_the_file_and_their_own_values_as_they_are() {
+    let yaml = "cluster: {managers: 1, workers: 1}
+steps: [{run: docker service create -d --name db -e DB_PASSWORD=plum-42 app}]";
+    let project = crate::stack_files::projects::Project::of(&[("s.yaml", yaml)]);
+    let arguments = [
+        "serve",
+        "--port",
+        "0",
+        "--speed",
+        "1000",
+        "--no-publish",
+        "s.yaml",
+    ];
+    let served = Served::of(program(&arguments).current_dir(&project.0), true);
+
+    let service = |name: &str| served.json(0, &format!("GET /v1.50/services/{name}"), "");
+    let variables =
+        |name: &str| service(name)["Spec"]["TaskTemplate"]["ContainerSpec"]["Env"].to_string();
+    while service("db")["ID"].is_null() {}
+    assert_eq!(variables("db"), r#"["DB_PASSWORD=placeholder-1"]"#);
+
+    let spec = |name: &str, password: &str| {
+        let container =
+            serde_json::json!({"Image": "app", "Env": [format!("DB_PASSWORD={password}")]});
+        serde_json::json!({"Name": name, "TaskTemplate": {"ContainerSpec": container}}).to_string()
+    };
+    served.json(0, "POST /v1.50/services/create", &spec("own", "plum-42"));
+    assert_eq!(variables("own"), r#"["DB_PASSWORD=plum-42"]"#);
+
+    // The real value is no change, and any other is.
+    for (password, read) in [("plum-42", "placeholder-1"), ("fig-7", "fig-7")] {
+        // The swarm may write the service between the two requests.
+        loop {
+            let version = &service("db")["Version"]["Index"];
+            let request = format!("POST /v1.50/services/db/update?version={version}");
+            let answer = served.json(0, &request, &spec("db", password));
+            match answer["message"].as_str() {
+                Some(error) => assert!(error.contains("out of sequence"), "{error}"),
+                None => break,
+            }
+        }
+        assert_eq!(variables("db"), format!(r#"["DB_PASSWORD={read}"]"#));
+    }
+}

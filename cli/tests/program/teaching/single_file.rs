@@ -139,25 +139,55 @@ fn a_course_page_takes_only_the_files_that_it_reads() {
 }
 
 #[test]
-fn values_of_variables_get_a_warning() {
+fn a_scenario_loses_its_credentials_unless_values_are_shown() {
     let yaml = format!("{SCENARIO}environment: {{TOKEN: hunter2}}\n");
-    let markdown = "# Day 1\n\n```sh\ndocker service create -d -e TOKEN=hunter2 nginx\n```\n";
-    let folder = Folder::with(&[("a.yaml", &yaml), ("a.md", markdown)]);
+    let commented = format!("# Log in with password=hunter2.\n{SCENARIO}");
+    let folder = Folder::with(&[("a.yaml", &yaml), ("b.yaml", &commented)]);
+    let has_value = || folder.start_document().to_string().contains("hunter2");
 
-    let printed = folder.export("class.html a.yaml", 0);
     expect![[r#"
         Wrote class.html. It opens in a browser, without a server or a network.
-        swarmlab: class.html may hold the values of variables or secrets. Everyone who gets it can read them.
-    "#]].assert_eq(&printed);
-    assert_eq!(folder.export("class.html a.md", 0), printed);
+        Placeholders stand for the secret values of TOKEN. --show-values keeps the values.
+    "#]]
+    .assert_eq(&folder.export("class.html a.yaml", 0));
+    assert!(!has_value());
+    folder.export("class.html b.yaml", 0);
+    assert!(!has_value());
+    folder.export("class.html a.yaml --show-values", 0);
+    assert!(has_value());
 }
 
 #[test]
-fn the_secret_of_a_variant_gets_a_warning() {
+fn a_page_keeps_its_own_passwords_and_loses_those_of_its_files() {
+    let markdown = "# Day 1\n\n```sh\ndocker secret create a real.txt\ndocker secret create b shown.txt\n\
+                    docker service create -d -e TOKEN=hunter2 nginx\n```\n\nThe second says plum-7.\n";
+    let folder = Folder::with(&[
+        ("a.md", markdown),
+        ("real.txt", "quince-3\n"),
+        ("shown.txt", "plum-7\n"),
+    ]);
+    folder.export("class.html a.md", 0);
+
+    let document = folder.start_document();
+    assert_eq!(document["markdown"], markdown);
+    assert_eq!(
+        document["files"],
+        json!({"real.txt": "placeholder-1\n", "shown.txt": "plum-7\n"})
+    );
+}
+
+#[test]
+fn the_secret_of_a_variant_is_replaced() {
     let yaml = "cluster: {managers: 1}
 variants: [{name: a}, {name: b, set: ['if=printf plum | docker secret create word -']}]";
-    let printed = Folder::with(&[("a.yaml", yaml)]).export("class.html a.yaml", 0);
-    assert!(printed.contains("may hold the values"), "{printed}");
+    let folder = Folder::with(&[("a.yaml", yaml)]);
+    folder.export("class.html a.yaml", 0);
+
+    let document = folder.start_document().to_string();
+    assert!(
+        document.contains("printf placeholder-1 | docker secret create"),
+        "{document}"
+    );
 }
 
 #[test]

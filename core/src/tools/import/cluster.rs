@@ -19,6 +19,9 @@ use crate::state::engine::ImageBackend;
 use crate::state::engine::bugs::{EngineBug, EngineVersion};
 use crate::state::model::{Founding, LABEL_NAMESPACE, NodeRole, OVERLAY};
 
+pub(super) const DEFAULT_TITLE: &str = "An imported cluster";
+/// The note of the step that powers off a node which is down. It tells that step from the user's.
+pub(super) const AWAY_NOTE: &str = "It was away when the snapshot was taken.";
 /// Docker's default for `--task-history-limit`.
 const TASK_HISTORY_LIMIT: i64 = 5;
 /// Docker's default for `--dispatcher-heartbeat`.
@@ -130,7 +133,7 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
         Self {
             reader,
             scenario: ParsedScenario::default().edited(|scenario| {
-                scenario.title = Some("An imported cluster".to_owned());
+                scenario.title = Some(DEFAULT_TITLE.to_owned());
                 scenario.seed = 1;
             }),
             snapshot: ImportedState::default(),
@@ -215,7 +218,7 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
                 node: setup.name.clone(),
             };
             self.scenario.steps.push(Step {
-                note: Some("It was away when the snapshot was taken.".to_owned()),
+                note: Some(AWAY_NOTE.to_owned()),
                 ..Step::new(SimTime::ZERO, crash)
             });
         }

@@ -9,6 +9,7 @@
 //! not show, the IDs of everything but nodes, the addresses of containers, and the earlier runs of
 //! jobs.
 
+mod additions;
 mod cluster;
 mod failure;
 mod network;
@@ -23,6 +24,7 @@ mod task;
 mod tests;
 mod view;
 
+pub use additions::{EarlierImport, MergedImport};
 pub use summary::{ImportSummary, may_hold_secrets, shows_credentials};
 pub use view::ImportView;
 

@@ -4,13 +4,14 @@ use serde::Serialize;
 
 use super::{ImportSummary, InspectOutput, import_cluster};
 use crate::base::diagnostic::{Diagnostic, Severity};
+use crate::run::mask::{Audience, PlaceholderRequest, with_placeholders};
 
 /// The result of an import, with its diagnostics in words.
 #[derive(Clone, Debug, Default, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct ImportView {
-    /// The cluster as a scenario file; none if there are errors.
+    /// The cluster as a scenario file, with placeholders for its secret values; none if there are errors.
     pub yaml: Option<String>,
     /// The number of nodes.
     pub nodes: usize,
@@ -47,8 +48,13 @@ impl ImportView {
             return view;
         };
         let summary = ImportSummary::of(&scenario);
+        let yaml = if redact {
+            scenario.to_yaml()
+        } else {
+            with_placeholders(&scenario, &PlaceholderRequest::new(Audience::Importer)).yaml
+        };
         Self {
-            yaml: Some(scenario.to_yaml()),
+            yaml: Some(yaml),
             nodes: summary.managers + summary.workers,
             services: summary.services,
             tasks: summary.tasks,
