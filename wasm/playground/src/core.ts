@@ -805,7 +805,7 @@ export interface ImportView {
   tasks: number | null;
   /** What was left out or guessed, one line each. */
   warnings: string[];
-  /** The cluster as a scenario file; none if there are errors. */
+  /** The cluster as a scenario file, with placeholders for its secret values; none if there are errors. */
   yaml: string | null;
 }
 

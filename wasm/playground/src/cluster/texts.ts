@@ -11,7 +11,7 @@ const en = {
     `Imported ${count(nodes, "node")} and ${count(services, "service")}. The cluster stays in this browser.`,
   noTasks:
     "Where the tasks run is a guess: add the output of `docker inspect $(docker node ps -q $(docker node ls -q))`.",
-  passwords: (names: string[]) => `These values look like passwords: ${some(names)}.`,
+  passwords: (names: string[]) => `Placeholders stand for its secret values, such as ${some(names)}.`,
   warnings: "The import warns:",
   notImported: "The cluster was not imported:",
   hasMistakes: "The imported cluster has errors. The editor shows them.",
@@ -33,7 +33,7 @@ export const ko: typeof en = {
     `노드 ${nodes}개와 서비스 ${services}개를 가져왔습니다. 클러스터 정보는 이 브라우저 밖으로 나가지 않습니다.`,
   noTasks:
     "태스크 위치는 추정한 것입니다. `docker inspect $(docker node ps -q $(docker node ls -q))` 출력을 추가하세요.",
-  passwords: (names) => `비밀번호로 보이는 값이 있습니다: ${some(names)}.`,
+  passwords: (names) => `비밀 값은 자리표시자로 바꿨습니다: ${some(names)} 등.`,
   warnings: "가져오기 경고:",
   notImported: "클러스터를 가져오지 못했습니다:",
   hasMistakes: "가져온 클러스터에 오류가 있습니다. 편집기에서 확인하세요.",

@@ -3,7 +3,6 @@ import { drafts } from "../works/drafts.svelte";
 import { fileName } from "./paths";
 import type { Player } from "../simulation/player.svelte";
 import type { Answer } from "../simulation/protocol";
-import { saveText } from "../works/save";
 import { texts } from "../works/texts";
 import { DEMO, dismissClient, isDemoInTheWay } from "./demo";
 
@@ -50,7 +49,8 @@ export async function run(player: Player, lines: string[], isPasted: boolean, pa
     if (answer) answers.push(answer);
     if (answer?.request === "save") {
       const baseName = answer.path?.replace(/^.*\//, "");
-      saveText(baseName || "scenario.yaml", answer.content ?? "");
+      const { saveScenario } = await import("../works/placeholders");
+      await saveScenario(baseName || "scenario.yaml", answer.content ?? "", player);
     }
   };
 

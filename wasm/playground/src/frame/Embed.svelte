@@ -15,8 +15,8 @@
     if (player.changes === 0) return;
     event.preventDefault();
 
-    const { fragment } = await link(player, opened);
-    open(addressOf(fragment), "_blank", "noopener");
+    const { withValues } = await link(player, opened);
+    open(addressOf(withValues), "_blank", "noopener");
   }
 </script>
 

@@ -13,13 +13,13 @@
   let { player, onplayground, onclose }: Props = $props();
 
   async function saveScenario() {
-    const { saveText } = await import("../works/save");
-    saveText(player.experiment ? "experiment.yaml" : "scenario.yaml", await player.file());
+    const { saveScenario } = await import("../works/placeholders");
+    await saveScenario(player.experiment ? "experiment.yaml" : "scenario.yaml", await player.file(), player);
   }
 
   async function saveTrace() {
-    const { saveText } = await import("../works/save");
-    saveText("trace.jsonl", await player.active.sim.ask("trace"));
+    const { saveTrace } = await import("../works/placeholders");
+    await saveTrace(player.active);
   }
 
   async function saveImage(format: "svg" | "png") {

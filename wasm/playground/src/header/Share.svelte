@@ -1,7 +1,7 @@
 <script lang="ts">
   /**
-   * Copies a link to what is open, after a warning if it holds values, and offers it as an `<iframe>`. A local file
-   * has no address to pass on, and offers a file instead.
+   * Copies a link to what is open, with placeholders for its secret values, and offers it as an `<iframe>`. A local
+   * file has no address to pass on, and offers a file instead.
    */
   import { onMount } from "svelte";
   import { t } from "../messages";
@@ -25,6 +25,7 @@
 
   let offersFile = $derived(wantsFile || isLocalFile);
   let shared = $state.raw<Link>();
+  let keepsValues = $state(false);
   let status = $state("");
   let embedCode = $state("");
   let box: HTMLElement | undefined = $state();
@@ -33,7 +34,7 @@
   onMount(async () => {
     const wantsLink = !offersFile;
     shared = await link(player, opened);
-    if (wantsLink && shared.values.length === 0) await copyLink(shared.fragment);
+    if (wantsLink) await copyLink(shared);
   });
 
   async function copy(text: string, successText: string, failureText: string) {
@@ -45,14 +46,23 @@
     }
   }
 
-  function copyLink(fragment: string) {
-    const address = addressOf(fragment);
+  function copyLink({ fragment, withValues }: Link) {
+    const address = addressOf(keepsValues ? withValues : fragment);
     returnFocus();
     if (player.isLesson) return copy(address, t.course.copied, texts.shareFailed);
 
-    history.replaceState(null, "", address);
+    // A reload has to return to the user's own values, and the address bar must not offer them to others.
+    const isInAddressBar = fragment === withValues && address === new URL(`#${fragment}`, location.href).href;
+    if (isInAddressBar) history.replaceState(null, "", address);
+
     const successText = address.length > LENGTH_MAX ? texts.shareLong(address.length) : texts.shareCopied;
-    return copy(address, successText, texts.shareFailed);
+    return copy(address, successText, isInAddressBar ? texts.shareFailed : texts.copyThis(address));
+  }
+
+  function copyWithValues(link: Link) {
+    keepsValues = true;
+    embedCode = "";
+    return copyLink(link);
   }
 
   function copyEmbedCode(code: string) {
@@ -76,13 +86,17 @@
   onpointerdown={(event) => box && !event.composedPath().includes(box) && onclose()}
 />
 
-{#if shared && (offersFile || status || shared.values.length > 0)}
-  {@const { fragment, values } = shared}
+{#if shared && (offersFile || status)}
+  {@const made = shared}
+  {@const fragment = keepsValues ? made.withValues : made.fragment}
   <div class="share" bind:this={box}>
     {#if offersFile}
       <ShareFile link={shared} />
-    {:else if status}
+    {:else}
       <p role="status">{status}</p>
+      {#if made.replaced.length > 0}
+        <p role="note">{keepsValues ? texts.holdsValues(made.replaced) : texts.replaced(made.replaced)}</p>
+      {/if}
       {#if embedCode}
         <textarea class="mono" readonly rows="4" aria-label={texts.embedCode} value={embedCode}></textarea>
       {/if}
@@ -90,9 +104,9 @@
       {#if !player.isLesson && !opened.reader}
         <button class="outlined" onclick={() => copyEmbedCode(iframe(fragment, true))}>{texts.figure}</button>
       {/if}
-    {:else}
-      <p role="alert">{texts.holdsValues(values)}</p>
-      <button class="outlined" onclick={() => copyLink(fragment)}>{texts.shareAnyway}</button>
+      {#if made.replaced.length > 0 && !keepsValues}
+        <button class="outlined" onclick={() => copyWithValues(made)}>{texts.copyWithValues}</button>
+      {/if}
     {/if}
     <button onclick={close}>{t.dismiss}</button>
   </div>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** Offers the playground as one file that starts with what is open, with a warning if it would hold values. */
+  /** Offers the playground as one file that starts with what is open, with placeholders for its secret values. */
   import type { Link } from "../works/link";
   import { savePlayground } from "../works/save";
   import { texts } from "../works/texts";
@@ -7,12 +7,11 @@
   let { link }: { link: Link } = $props();
 
   let status = $state(texts.fileAbout);
-  let holdsValues = $derived(link.values.length > 0);
 
-  async function download() {
+  async function download(fragment: string) {
     status = texts.filePreparing;
     try {
-      await savePlayground(link.fragment);
+      await savePlayground(fragment);
       status = texts.fileSaved;
     } catch {
       status = texts.fileFailed;
@@ -21,5 +20,8 @@
 </script>
 
 <p role="status">{status}</p>
-{#if holdsValues}<p role="alert">{texts.fileHoldsValues(link.values)}</p>{/if}
-<button class="outlined" onclick={download}>{holdsValues ? texts.downloadAnyway : texts.download}</button>
+{#if link.replaced.length > 0}<p role="note">{texts.replaced(link.replaced)}</p>{/if}
+<button class="outlined" onclick={() => download(link.fragment)}>{texts.download}</button>
+{#if link.replaced.length > 0}
+  <button class="outlined" onclick={() => download(link.withValues)}>{texts.downloadWithValues}</button>
+{/if}

@@ -6,7 +6,8 @@
   import { t, words } from "../messages";
   import type { Player } from "../simulation/player.svelte";
   import { guard } from "../works/storage";
-  import { valuesIn } from "../works/values";
+  import { withPlaceholders } from "../works/values";
+  import { addressOf } from "../works/link";
   import { isLocalFile } from "../works/local-file";
   import { savePlayground } from "../works/save";
   import { texts as common } from "../works/texts";
@@ -24,8 +25,9 @@
   let hints = $state("");
   let chosen = $state<boolean[]>([]);
   let reasons = $state<string[]>([]);
-  /** The variables and secrets whose values the lesson holds. */
-  let values = $state.raw<string[]>([]);
+  /** The variables and files whose values came from elsewhere. The lesson has placeholders for them. */
+  let replaced = $state.raw<string[]>([]);
+  let keepsValues = $state(false);
   let notice = $state("");
   let isComplete = $derived(title.trim() !== "" && task.trim() !== "" && chosen.some(Boolean));
 
@@ -43,7 +45,8 @@
     player.isPlaying = false;
     end = moment();
 
-    values = await valuesIn(await player.sim.ask("session", end));
+    const session = await player.sim.ask("session", end);
+    replaced = (await withPlaceholders(session, { page: "" })).names;
     possibleGoals = await player.sim.ask("differences", begins ?? 0, end);
     chosen = possibleGoals.map((_, index) => index === 0);
     reasons = possibleGoals.map(() => "");
@@ -58,7 +61,9 @@
       .map((hint) => hint.trim())
       .filter(Boolean);
     const titles = (possibleGoals ?? []).map((goal) => words(goal.text, goal.message));
-    return player.sim.ask("makeLesson", { begins_ns: begins ?? 0, title, task, goals, hints: lines, titles }, end);
+    const draft = { begins_ns: begins ?? 0, title, task, goals, hints: lines, titles };
+    const yaml = await player.sim.ask("makeLesson", draft, end);
+    return keepsValues ? yaml : (await withPlaceholders(yaml, {})).yaml;
   }
 
   async function save() {
@@ -72,14 +77,13 @@
   }
 
   async function copy() {
-    const address = new URL(location.href);
-    address.hash = await fragment();
+    const address = addressOf(await fragment());
 
     try {
-      await navigator.clipboard.writeText(address.href);
+      await navigator.clipboard.writeText(address);
       notice = t.course.copied;
     } catch {
-      notice = address.href;
+      notice = address;
     }
   }
 
@@ -116,9 +120,10 @@
     {:else}
       <p>{texts.makeNothing}</p>
     {/each}
-    {#if values.length > 0}<p role="note">
-        {isLocalFile ? common.fileHoldsValues(values) : common.holdsValues(values)}
-      </p>{/if}
+    {#if replaced.length > 0}
+      <p role="note">{keepsValues ? common.holdsValues(replaced) : common.replaced(replaced)}</p>
+      <label class="goal"><input type="checkbox" bind:checked={keepsValues} /><span>{common.keepValues}</span></label>
+    {/if}
     <p class="tools">
       <button class="primary" disabled={!isComplete} onclick={tryLesson}>{texts.makeTry}</button>
       <button class="outlined" disabled={!isComplete} onclick={save}>{texts.makeSave}</button>

@@ -124,8 +124,9 @@
   }
 
   async function handIn() {
-    const [{ saveText }, text] = await Promise.all([import("../works/save"), player.sim.ask("session", course.moment)]);
-    saveText(`${lesson?.name || "lesson"}.yaml`, text);
+    const session = player.sim.ask("session", course.moment);
+    const { saveScenario } = await import("../works/placeholders");
+    await saveScenario(`${lesson?.name || "lesson"}.yaml`, await session, player);
   }
 </script>
 

@@ -5,6 +5,7 @@
   import { read } from "./progress";
   import { t } from "../messages";
   import { isLocalFile } from "../works/local-file";
+  import { addressOf } from "../works/link";
 
   let { course, onopen }: { course: Course; onopen: (lesson: string) => void } = $props();
 
@@ -26,14 +27,13 @@
   }
 
   async function copyProgress() {
-    const address = new URL(location.href);
-    address.hash = `lessons=${course.progress.solved.join("+")}`;
+    const address = addressOf(`lessons=${course.progress.solved.join("+")}`);
 
     try {
-      await navigator.clipboard.writeText(address.href);
+      await navigator.clipboard.writeText(address);
       notice = texts.copiedProgress;
     } catch {
-      notice = address.href;
+      notice = address;
     }
   }
 

@@ -151,6 +151,23 @@ export interface Draft {
 /** The findings of a search. Each row has the indexes of those about one service, and the worst come first. */
 export type RankedReport = ReportView & { rows: number[][] };
 
+export interface PlaceholderOptions {
+  /** Whether the credentials that the user has typed stay. */
+  isForOwner?: boolean;
+  /** The scenario whose files and variables are the user's own. */
+  written?: string | undefined;
+  /** The Markdown of the page that goes with the scenario. */
+  page?: string;
+  files?: [name: string, text: string][];
+}
+
+export interface WithPlaceholders {
+  yaml: string;
+  files: [name: string, text: string][];
+  /** The variables, files and options whose values were replaced, likely credentials first. */
+  names: string[];
+}
+
 /** Every question, with its answer. */
 export interface Questions {
   /** Begins with a scenario; an empty list of errors means that it did. */
@@ -177,8 +194,8 @@ export interface Questions {
   picture(at: number): string;
   /** The whole history as a scenario file. */
   scenario(): string;
-  /** The whole history as JSON lines. */
-  trace(): string;
+  /** The whole history as JSON lines: that of the open run, or of a scenario that is played as far. */
+  trace(yaml: string | null): string;
   /** Asks for the run to be computed up to a later moment. */
   extend(to: number): null;
   /** Prepares runs of a scenario in which something goes wrong, and says how many. */
@@ -236,6 +253,8 @@ export interface Questions {
   lint(name: string, files: [string, string][], testsFixes: boolean): LintView;
   /** The names of the variables, secrets and options whose values some texts hold, likely credentials first. */
   secretNames(texts: string[]): string[];
+  /** A scenario and the files that go with it, with placeholders for their secret values. */
+  withPlaceholders(yaml: string, options: PlaceholderOptions): WithPlaceholders;
   /** Reads a Markdown page. */
   page(markdown: string): MarkdownPage;
   /** Reads a page on the scenario that was stored with it. Version 0.3 stored none. */

@@ -25,6 +25,7 @@ import {
   setVariantNumber,
   variantNumbers,
   variants,
+  withPlaceholders,
 } from "../../../pkg/swarmlab_wasm_bg.js";
 import type { Line, Mechanism, Message, Narration, News, Pulse, Requests } from "../core";
 import type { Ahead, CoreRest, CoreStart, Diagnostic, Frame, Questions, Reply, Request, Series } from "./protocol";
@@ -369,10 +370,12 @@ const questions: Questions = {
     return session.scenario();
   },
 
-  trace() {
-    const session = openConsole();
+  trace(yaml) {
+    const session = yaml === null ? openConsole() : new Console(yaml);
     session.standAtNs(computedUntil);
-    return session.trace(0, 0xffff_ffff);
+    const lines = session.trace(0, 0xffff_ffff);
+    if (yaml !== null) session.free();
+    return lines;
   },
 
   extend(to) {
@@ -396,6 +399,7 @@ const questions: Questions = {
   lint: (name, files, testsFixes) => JSON.parse(lintStack(name, JSON.stringify(files), testsFixes)),
   // The core refuses half of a surrogate pair, which a text that was cut off can end with.
   secretNames: (texts) => JSON.parse(secretNames(JSON.stringify(texts.map((text) => text.replace(/\p{Cs}/gu, ""))))),
+  withPlaceholders: (yaml, options) => JSON.parse(withPlaceholders(yaml, JSON.stringify(options))),
 
   page: (markdown) => JSON.parse(readPage(markdown)),
   storedPage: (markdown, scenario) => JSON.parse(readStoredPage(markdown, scenario)),

@@ -1,39 +1,53 @@
-/** The link to what is open, and the values in it that its maker may not want to pass on. */
+/** The link to what is open. */
 import { load, OWN, PAGE } from "../examples/scenarios";
 import type { Player } from "../simulation/player.svelte";
 import type { Opened } from "./opened.svelte";
-import { pack, unpack } from "./share";
-import { valuesIn } from "./values";
+import { PACKED_FILE } from "./packed-format";
+import { forOthers, type Shareable } from "./placeholders";
+import { pack } from "./share";
 
 export interface Link {
+  /** The fragment for others, with placeholders. */
   fragment: string;
-  /** The names of the variables and secrets whose values it holds. */
-  values: string[];
+  /** The fragment with the real values. */
+  withValues: string;
+  /** The variables, files and options whose values were replaced. */
+  replaced: string[];
+}
+
+/** The parameter by which `swarmlab playground FILE` admits its owner. */
+const TOKEN = "token";
+
+const withoutValues = (fragment: string): Link => ({ fragment, withValues: fragment, replaced: [] });
+
+export async function linkTo(shared: Shareable): Promise<Link> {
+  const { safe, names } = await forOthers(shared);
+  return { fragment: await pack(safe), withValues: await pack(shared), replaced: names };
 }
 
 /** Returns a link that names a lesson, a page or a scenario of the project, or else contains what is open. */
 export async function link(player: Player, opened: Opened): Promise<Link> {
-  if (player.isLesson) {
-    const fragment = opened.lessonFragment;
-    return { fragment, values: await valuesIn(await unpack(fragment)) };
-  }
+  if (player.isLesson) return withoutValues(opened.lessonFragment);
 
   const page = opened.reader?.reading;
-  if (page && "name" in page.source && page.log.length === 0) return { fragment: PAGE + page.source.name, values: [] };
+  if (page && "name" in page.source && page.log.length === 0) return withoutValues(PAGE + page.source.name);
 
   const { name } = opened;
   const yaml = await player.file();
   const at = Math.round(player.now);
   const isUnchangedExample = !name.startsWith(OWN) && yaml === (await load(name));
-  if (isUnchangedExample) return { fragment: `${name}@${at / 1e9}`, values: [] };
+  if (isUnchangedExample) return withoutValues(`${name}@${at / 1e9}`);
 
-  const shared = { yaml, at, page, stack: opened.stack?.files, showsCluster: opened.stack?.showsCluster };
-  return { fragment: await pack(shared), values: await valuesIn(shared) };
+  return linkTo({ yaml, at, page, stack: opened.stack?.files, showsCluster: opened.stack?.showsCluster });
 }
 
 /** The address of the page with a fragment, as a page of its own or as a part of another. */
 export function addressOf(fragment: string, embedQuery = ""): string {
   const address = new URL(location.href);
+  // The token would give away the owner's files. Their server has the page without them under another name.
+  if (address.searchParams.has(TOKEN)) address.pathname = PACKED_FILE;
+  address.searchParams.delete(TOKEN);
+
   if (embedQuery) address.search = embedQuery;
   else address.searchParams.delete("embed");
   address.hash = fragment;

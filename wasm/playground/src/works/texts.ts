@@ -55,9 +55,12 @@ const en = {
   shareLong: (length: number) =>
     `The link has ${length} characters, which some programs cut off. Saving the scenario is safer.`,
   shareFailed: "The clipboard is closed to this page. The link is in the address bar.",
-  holdsValues: (names: string[]) =>
-    `The link would hold the values of ${shortList(names)}. Everyone who gets it can read them.`,
-  shareAnyway: "Copy the link anyway",
+  copyThis: (address: string) => `The clipboard is closed to this page. Copy the link from here: ${address}`,
+  replaced: (names: string[]) => `Placeholders stand for the secret values of ${shortList(names)}.`,
+  holdsValues: (names: string[]) => `Everyone who gets it can read the values of ${shortList(names)}.`,
+  keepValues: "Keep the values",
+  copyWithValues: "Copy it with the values",
+  saveWithValues: "Save it with the values",
   embed: "Embed in a page",
   figure: "Only picture and sentence",
   embedCode: "The HTML to embed",
@@ -67,10 +70,8 @@ const en = {
 
   fileAbout:
     "One file holds the whole playground, and starts with what is open now. It opens by a double click, offline.",
-  fileHoldsValues: (names: string[]) =>
-    `The file would hold the values of ${shortList(names)}. Everyone who gets it can read them.`,
   download: "Download the HTML file",
-  downloadAnyway: "Download the HTML file anyway",
+  downloadWithValues: "Download it with the values",
   filePreparing: "Preparing the file…",
   fileSaved: "The file is ready. Send it from your downloads.",
   fileFailed: "The file could not be fetched from the server. Check your connection, and try again.",
@@ -125,9 +126,12 @@ export const ko: typeof en = {
   shareCopied: "링크를 클립보드에 복사했습니다. 시나리오와 입력한 모든 줄, 지금 시점이 들어 있습니다.",
   shareLong: (length) => `링크가 ${length}자라서 어떤 프로그램은 잘라 버립니다. 시나리오를 저장하는 편이 안전합니다.`,
   shareFailed: "이 페이지는 클립보드를 쓸 수 없습니다. 링크는 주소창에 있습니다.",
-  holdsValues: (names) =>
-    `링크에 ${shortList(names)} 값이 들어갑니다. 링크를 받은 사람은 누구나 이 값을 읽을 수 있습니다.`,
-  shareAnyway: "그래도 링크 복사",
+  copyThis: (address) => `이 페이지는 클립보드를 쓸 수 없습니다. 이 링크를 직접 복사하세요: ${address}`,
+  replaced: (names) => `${shortList(names)}의 비밀 값은 자리표시자로 바꿨습니다.`,
+  holdsValues: (names) => `받은 사람은 누구나 ${shortList(names)} 값을 읽을 수 있습니다.`,
+  keepValues: "값을 그대로 두기",
+  copyWithValues: "값을 넣어서 복사",
+  saveWithValues: "값을 넣어서 저장",
   embed: "페이지에 삽입",
   figure: "그림과 해설만",
   embedCode: "삽입할 HTML",
@@ -137,10 +141,8 @@ export const ko: typeof en = {
 
   fileAbout:
     "플레이그라운드 전체가 파일 하나에 담기고, 지금 열려 있는 내용으로 시작합니다. 오프라인에서도 더블 클릭으로 열립니다.",
-  fileHoldsValues: (names) =>
-    `파일에 ${shortList(names)} 값이 들어갑니다. 파일을 받은 사람은 누구나 이 값을 읽을 수 있습니다.`,
   download: "HTML 파일 내려받기",
-  downloadAnyway: "그래도 HTML 파일 내려받기",
+  downloadWithValues: "값을 넣어서 내려받기",
   filePreparing: "파일을 준비하는 중…",
   fileSaved: "파일이 준비되었습니다. 다운로드 폴더에서 찾아 보내세요.",
   fileFailed: "서버에서 파일을 가져오지 못했습니다. 연결을 확인하고 다시 시도하세요.",

@@ -1,4 +1,5 @@
-/** Asks the core which variables and secrets have values in something that is about to be shared or stored. */
+/** Asks the core about the secret values in something that is about to be shared, saved or stored. */
+import type { PlaceholderOptions } from "../simulation/protocol";
 import type { Sim } from "../simulation/sim";
 import { isLocalFile } from "./local-file";
 
@@ -19,6 +20,10 @@ export function textsIn(data: unknown): string[] {
 export async function valuesIn(data: unknown): Promise<string[]> {
   const texts = textsIn(data);
   return (await core).ask("secretNames", texts);
+}
+
+export async function withPlaceholders(yaml: string, options: PlaceholderOptions) {
+  return (await core).ask("withPlaceholders", yaml, options);
 }
 
 /** The names of the values that keep some data out of the browser's storage, which local files can share. */

@@ -2,9 +2,10 @@
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
 import { drop, paste } from "./bring";
-import { line, open, pause, showSheet, type, violations, watch } from "./page";
+import { copiedLink, line, open, pause, showSheet, type, violations, watch } from "./page";
 
 watch(test);
+test.use({ permissions: ["clipboard-read", "clipboard-write"] });
 
 const sample = (name: string) => readFileSync(new URL(`../../../../docs/sample/${name}`, import.meta.url), "utf8");
 const INSPECTED = sample("inspect.jsonl");
@@ -46,7 +47,9 @@ test("services and nodes can be pasted one after the other, with their prompts",
   await paste(page, objects('"Availability"'));
   await expect(news(page, "Imported 6 nodes and 2 services")).toContainText(/is a guess.*DB_PASSWORD of shop_/s);
   await page.getByRole("button", { name: "Share" }).click();
-  await expect(page.getByText("The link would hold the values of DB_PASSWORD")).toBeVisible();
+  const { yaml } = await copiedLink(page);
+  expect(yaml).toContain("DB_PASSWORD=placeholder-1");
+  expect(yaml).not.toContain("digests");
   await page.keyboard.press("Escape");
   await page.getByRole("button", { name: "Open a redacted copy" }).click();
   await expect(news(page, "Imported 6 nodes")).not.toContainText("DB_PASSWORD");

@@ -1,6 +1,7 @@
 /** Helpers to use the page in a test. */
 import { expect, type Page, type TestType } from "@playwright/test";
 import axe from "axe-core";
+import { unpack, type Shared } from "../../src/works/share";
 
 /** Errors and warnings of the browser fail the test. */
 export function watch(test: TestType<{ page: Page }, object>) {
@@ -232,4 +233,13 @@ export async function takeStep(page: Page, label: string) {
   }).toPass({ intervals: [100] });
   await main.click();
   await idle(page);
+}
+
+/** What the link holds that Share has copied. */
+export async function copiedLink(page: Page): Promise<Shared> {
+  await expect(page.locator(".share").getByRole("status")).toContainText("The link");
+  const address = await page.evaluate(() => navigator.clipboard.readText());
+  const shared = await unpack(new URL(address).hash.slice(1));
+  if (!shared) throw new Error(`no link: ${address}`);
+  return shared;
 }

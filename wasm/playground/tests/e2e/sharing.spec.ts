@@ -1,10 +1,11 @@
-/** Passing a run on: links with values in them, the page inside another one, and lessons with hints. */
+/** Passing a run on: links and downloads with placeholders, the page inside another one, and lessons with hints. */
 import { expect, test } from "@playwright/test";
 import axe from "axe-core";
+import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { drop } from "./bring";
-import { open, state, type, watch } from "./page";
+import { copiedLink, open, state, type, watch } from "./page";
 
 watch(test);
 test.use({ permissions: ["clipboard-read", "clipboard-write"] });
@@ -19,22 +20,75 @@ const host = () => `http://127.0.0.1:${(blog.address() as AddressInfo).port}/`;
 test.beforeAll(() => new Promise<void>((resolve) => blog.listen(0, "127.0.0.1", resolve)));
 test.afterAll(() => void blog.close());
 
-test("a link with environment values is only made after a warning", async ({ page }) => {
+test("a link has placeholders for credentials, unless its maker asks for the values", async ({ page }) => {
   await open(page);
   await type(page, "docker network create -d overlay mine");
-  await drop(page, { "a.yml": "services:\n  db:\n    environment:\n      api_key: abc\n    image: redis\n" });
-  await type(page, "docker service create --detach --name db -e POSTGRES_PASSWORD=hunter2 postgres");
-  await page.evaluate(() => navigator.clipboard.writeText("before"));
+  await drop(page, { "a.yml": "services:\n  db:\n    environment:\n      api_key: plum3\n    image: redis\n" });
+  await type(page, "docker service create --detach --name db -e POSTGRES_PASSWORD=hunter2 -e MODE=live postgres");
   await page.getByRole("button", { name: "Share" }).click();
-  await expect(page.getByRole("alert")).toContainText("the values of POSTGRES_PASSWORD, api_key. Everyone");
-  expect(await page.evaluate(() => navigator.clipboard.readText())).toBe("before");
+  await expect(page.getByRole("note")).toHaveText(
+    "Placeholders stand for the secret values of api_key, POSTGRES_PASSWORD.",
+  );
+  const { yaml } = await copiedLink(page);
+  expect(yaml).toContain("-e POSTGRES_PASSWORD=placeholder-2 -e MODE=live");
+  expect(yaml).not.toMatch(/hunter2|plum3/);
   expect(new URL(page.url()).hash).toBe("");
   await page.evaluate(axe.source);
   const found = await page.evaluate(() => (globalThis as unknown as { axe: typeof axe }).axe.run(".share"));
   expect(found.violations).toEqual([]);
-  await page.getByRole("button", { name: "Copy the link anyway" }).click();
+
+  await page.getByRole("button", { name: "Copy it with the values" }).click();
+  await expect.poll(async () => (await copiedLink(page)).yaml).toContain("hunter2");
+  await expect(page.getByRole("note")).toContainText("Everyone who gets it can read the values");
+});
+
+test("the link to a stack has none of the values in its files", async ({ page }) => {
+  await open(page);
+  await drop(page, {
+    "shop.yml":
+      "services:\n  web:\n    image: nginx\n    env_file: web.env\n    environment: {TOKEN: pear7}\n    secrets: [key]\n" +
+      "secrets:\n  key: {file: key.txt}\n",
+    "web.env": "LICENCE=plum3\n",
+    "key.txt": "quince and\nfig\n",
+  });
+  await expect(page.locator(".review")).toContainText("web");
+  await page.getByRole("button", { name: "Share" }).click();
+
+  const shared = JSON.stringify(await copiedLink(page));
+  expect(shared).toContain("LICENCE=placeholder-");
+  expect(shared).not.toMatch(/pear7|plum3|quince/);
+});
+
+test("a saved scenario keeps what was typed, and a trace does not", async ({ page }) => {
+  await open(page);
+  await type(page, "docker network create -d overlay mine");
+  await drop(page, { "web.env": "LICENCE=plum3\n" });
+  await type(page, "docker service create --detach --name db --env-file web.env -e PASSWORD=hunter2 app");
+
+  const saved = async (click: () => Promise<void>) => {
+    const download = page.waitForEvent("download");
+    await click();
+    return readFileSync(await (await download).path(), "utf8");
+  };
+  const fromMenu = (item: RegExp) => async () => {
+    await page.getByRole("button", { name: "Save", exact: true }).click();
+    await page.getByRole("menuitem", { name: item }).click();
+  };
+
+  const scenario = await saved(fromMenu(/^Scenario/));
+  expect([scenario.includes("hunter2"), scenario.includes("plum3")]).toEqual([true, false]);
+  const trace = await saved(fromMenu(/^Event trace/));
+  expect(trace).toContain("PASSWORD=placeholder-");
+  expect(trace).not.toMatch(/hunter2|plum3/);
+  expect(await saved(() => page.getByRole("button", { name: "Save it with the values" }).click())).toContain("plum3");
+});
+
+test("a link that is made under a token lacks it", async ({ page }) => {
+  await open(page, "?token=0123#node-lost");
+  await page.getByRole("button", { name: "Share" }).click();
   await expect(page.getByText("The link is in your clipboard.")).toBeVisible();
-  expect(await page.evaluate(() => navigator.clipboard.readText())).toContain("#1");
+  expect(await page.evaluate(() => navigator.clipboard.readText())).toMatch(/\d\/swarmlab\.html#node-lost/);
+  expect(page.url()).toContain("token=0123");
 });
 
 for (const [fragment, command, outcome] of [

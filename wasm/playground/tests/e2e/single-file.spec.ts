@@ -182,7 +182,7 @@ test("a teacher's new lesson is offered as a file, and nothing as a link", async
 test.describe("values stay out of the storage that local files share", () => {
   const notice = (page: Page) => page.getByText("This work is lost when you close or reload the tab.");
 
-  test("in a work, which the tab keeps and Share warns of", async ({ page }) => {
+  test("in a work, which the tab keeps and Share replaces", async ({ page }) => {
     await openFile(page, `${PLAIN_FILE}#playground`);
     await type(page, CREATE_WEB_WITH_TOKEN);
     await expect(notice(page)).toContainText("TOKEN");
@@ -197,8 +197,8 @@ test.describe("values stay out of the storage that local files share", () => {
     await page.goBack();
     await expectRunning(page, 2);
     await button(page, "Share").click();
-    await expect(page.locator(".share")).toContainText("The file would hold the values of TOKEN. Everyone");
-    await openFile(page, await download(page, "values.html", "Download the HTML file anyway"));
+    await expect(page.locator(".share")).toContainText("Placeholders stand for the secret values of TOKEN.");
+    await openFile(page, await download(page, "values.html", "Download it with the values"));
     await expectRunning(page, 2);
     await expect(page.getByText("This was shared with you.")).toBeVisible();
   });
@@ -210,7 +210,7 @@ test.describe("values stay out of the storage that local files share", () => {
     expect(await storage(page)).not.toContain("hunter2");
 
     await button(page, "Share").click();
-    await expect(page.locator(".share")).toContainText("The file would hold the values of --requirepass. Everyone");
+    await expect(page.locator(".share")).toContainText("Placeholders stand for the secret values of --requirepass.");
   });
 
   test("in a pasted stack", async ({ page }) => {
@@ -222,7 +222,7 @@ test.describe("values stay out of the storage that local files share", () => {
     await button(page, "Watch it run").click();
     await expectRunning(page, 1);
     await button(page, "Share").click();
-    const sharedFile = await download(page, "stack.html", "Download the HTML file anyway");
+    const sharedFile = await download(page, "stack.html");
 
     await page.reload();
     await expect(page.getByText("Your latest changes were not kept.")).toBeVisible();
