@@ -15,7 +15,7 @@ use crate::args::{self, Color};
 use crate::exit_code::ExitCode;
 use crate::files::Readers;
 use crate::output::{self, complain};
-use crate::{cluster, files, input, placeholders};
+use crate::{cluster, files, input, mask, placeholders};
 
 /// Writes the scenario of a real cluster, from its engine or from saved output of `docker inspect`.
 pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode> {
@@ -32,31 +32,21 @@ pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode
     }
     arguments.images.set_as_defaults_of(&mut scenario);
 
-    // A redacted cluster has no real value left.
-    let mut replaced_names = Vec::new();
-    let mut text = if arguments.redact {
-        scenario.to_yaml()
-    } else {
-        let replaced = placeholders::apply(&scenario, &PlaceholderRequest::new(Audience::Importer));
-        replaced_names = replaced.names;
-        replaced.yaml
-    };
-
-    let mut kept_keys = Vec::new();
-    if let Some(path) = &arguments.output {
-        match earlier_import(path) {
-            Some(earlier) => {
-                let merged = earlier.merged_with(&text);
-                if !arguments.redact {
-                    text = merged.yaml;
-                    kept_keys = merged.kept_keys;
-                } else if !merged.kept_keys.is_empty() {
-                    return Err(unredacted_keys_error(path, &merged.kept_keys));
-                }
-            }
-            None => files::check_replaceable(path, arguments.force)?,
-        }
+    let earlier = arguments.output.as_deref().and_then(earlier_import);
+    if let (Some(path), None) = (&arguments.output, &earlier) {
+        files::check_replaceable(path, arguments.force)?;
     }
+
+    let file = if arguments.redact {
+        ImportFile::redacted(&scenario, earlier.as_ref())?
+    } else {
+        ImportFile::with_placeholders(scenario.clone(), earlier.as_ref())
+    };
+    let ImportFile {
+        text,
+        kept_keys,
+        replaced_names,
+    } = file;
 
     // A scenario with mistakes is written all the same, so that it can be fixed.
     let code = validate(&text, arguments.output.as_deref(), color);
@@ -84,13 +74,54 @@ fn earlier_import(path: &Path) -> Option<EarlierImport> {
     EarlierImport::read(&std::fs::read(path).and_then(files::text_of).ok()?)
 }
 
-fn unredacted_keys_error(path: &Path, keys: &[String]) -> io::Error {
-    io::Error::other(format!(
-        "{} is not replaced, because it has keys that --redact can neither keep nor redact: {}. \
-         Write to another file",
-        path.display(),
-        keys.join(", ")
-    ))
+/// What an import writes.
+#[derive(Default)]
+struct ImportFile {
+    text: String,
+    /// What is kept of the file that it replaces.
+    kept_keys: Vec<String>,
+    /// What its placeholders stand for.
+    replaced_names: Vec<String>,
+}
+
+impl ImportFile {
+    fn with_placeholders(mut scenario: ParsedScenario, earlier: Option<&EarlierImport>) -> Self {
+        if let Some(earlier) = earlier
+            && !mask::is_off()
+        {
+            earlier.pass_digests_to(&mut scenario);
+        }
+        let replaced = placeholders::apply(&scenario, &PlaceholderRequest::new(Audience::Importer));
+
+        let (text, kept_keys) = match earlier.map(|it| it.merged_with(&replaced.yaml)) {
+            Some(merged) => (merged.yaml, merged.kept_keys),
+            None => (replaced.yaml, Vec::new()),
+        };
+        Self {
+            text,
+            kept_keys,
+            replaced_names: replaced.names,
+        }
+    }
+
+    /// Refuses to replace a file with additions, because these have the real names.
+    fn redacted(scenario: &ParsedScenario, earlier: Option<&EarlierImport>) -> io::Result<Self> {
+        let text = scenario.to_yaml();
+        let added = earlier
+            .map(|it| it.merged_with(&text).kept_keys)
+            .unwrap_or_default();
+        if !added.is_empty() {
+            return Err(io::Error::other(format!(
+                "the output file is not replaced, because --redact can neither keep nor redact \
+                 what you added to it: {}. Write to another file",
+                added.join(", ")
+            )));
+        }
+        Ok(Self {
+            text,
+            ..Self::default()
+        })
+    }
 }
 
 /// Prints the warnings or the mistakes that a simulation finds in the scenario for the file

@@ -268,7 +268,27 @@ fn credential_at(
         .or_else(|| after_option(text, &word, password_options, kind))
         .filter(|place| !is_harmless(&text[place.clone()]))
         .or_else(|| in_url(text, word.end))
+        .or_else(|| base64_key(text, word.start, kind))
         .or_else(|| is_token(text, &word, kind).then_some(word))
+}
+
+/// A random key in base64 that begins at a place. Its `/` and `+` make it look like several words.
+fn base64_key(text: &str, start: usize, kind: TextKind) -> Option<Range<usize>> {
+    const BYTES_MIN: usize = 32;
+
+    let is_separator = |letter: char| letter.is_whitespace() || "\0\"'=:,;<>".contains(letter);
+    if kind == TextKind::Prose || !text[..start].chars().next_back().is_none_or(is_separator) {
+        return None;
+    }
+
+    let after_key = text[start..]
+        .trim_start_matches(|it: char| it.is_ascii_alphanumeric() || "+/".contains(it));
+    let key = start..offset_of_tail(text, after_key);
+    let is_key = key.len() >= BYTES_MIN
+        && after_key.chars().next().is_none_or(is_separator)
+        && text[key.clone()].contains(|it: char| it.is_ascii_uppercase())
+        && looks_random(&text[key.clone()]);
+    is_key.then_some(key)
 }
 
 /// The key or certificate that begins at a place, up to its last line or else the end of its word.
@@ -651,6 +671,7 @@ mod tests {
             r#"{"CredentialSpec":null,"Secrets":[{"File":1}],"Token":"<hunter2>"}"#,
             "admin:<$apr1$salt$hash>",
             "https://hooks.example.com/T1/<aB3dE5gH7jK9mN1pQ3sT5vW7>",
+            "upload <Je7MtGbClwBF/2Zp9Utk/h3yCo8nvbQ4xRs1LmTa> to backups/2026/10/of/the/main/database",
             "<ghp_0000000000000000> and --token-file /run/token",
             "mkdir -p /data && serve -p 8080 --user 1000:1000 --password $DB_PASSWORD",
             "serve --password \"$(cat /run/secrets/db)\" --no-auth --verbose",

@@ -155,7 +155,7 @@ fn a_saved_plan_has_placeholders_for_what_came_from_elsewhere() {
     let project = shop();
     let notice = project.run("plan shop.yml --nodes 1+0 --save saved.yaml");
     expect![[r#"
-        Placeholders stand for the secret values of tls.key, OLD_PASSWORD, SMTP_PASSWORD, API_TOKEN, REGION. --show-values keeps the values.
+        Placeholders stand for the secret values of tls.key, SMTP_PASSWORD, API_TOKEN, web.env, REGION. --show-values keeps the values.
         version: 1
         cluster:
           managers: 1
@@ -173,7 +173,7 @@ fn a_saved_plan_has_placeholders_for_what_came_from_elsewhere() {
           tls.key: |
             placeholder-1
           web.env: |
-            # OLD_PASSWORD=placeholder-2
+            # placeholder-2
             SMTP_PASSWORD="placeholder-3"
             REGION=placeholder-4
             DEBUG=true
@@ -223,7 +223,7 @@ fn a_session_keeps_what_its_user_wrote_and_typed() {
     let answer = project.type_lines("own.yaml", lines);
     expect![[r#"
         saved in saved.yaml
-        Placeholders stand for the secret values of tls.key, OLD_PASSWORD, SMTP_PASSWORD, REGION. --show-values keeps the values.
+        Placeholders stand for the secret values of tls.key, SMTP_PASSWORD, web.env, REGION. --show-values keeps the values.
         version: 1
         until: 3ms
         cluster:
@@ -239,7 +239,7 @@ fn a_session_keeps_what_its_user_wrote_and_typed() {
           run: docker secret create key tls.key
         - at: 2ms
           run: |-
-            printf %s '# OLD_PASSWORD=placeholder-2
+            printf %s '# placeholder-2
             SMTP_PASSWORD="placeholder-3"
             REGION=placeholder-4
             DEBUG=true
@@ -301,6 +301,35 @@ secrets:
         secrets:
           db_password: {external: true}
     "##]].assert_eq(&replaced.files["shop.yml"]);
+}
+
+#[test]
+fn a_config_loses_its_credentials_and_nothing_else() {
+    let config = r#"aws_sec_key Je7MtGbClwBF/2Zp9Utk/h3yCo8nvbQ4xRs1LmTa
+basicauth / metrics Scrap3-me-77
+stats auth admin:plum
+<password>fig 7</password>
+server_tokens off;
+ssl_certificate_key /etc/ssl/Site.key;
+proxy_set_header Authorization "Basic YTpi";
+proxy_set_header X-Api-Key $http_x_api_key;
+proxy_pass http://app:8080;
+"#;
+    let steps = [serde_json::json!({"run": "docker config create site site.conf"})];
+    let scenario = serde_json::json!({"cluster": {"managers": 1}, "files": {"site.conf": config}, "steps": steps});
+    let (replaced, _) =
+        ParsedScenario::parse(&for_others(&scenario.to_string())).expect("a scenario");
+    expect![[r#"
+        aws_sec_key placeholder-1
+        basicauth / metrics placeholder-2
+        stats auth placeholder-3
+        <password>placeholder-4</password>
+        server_tokens off;
+        ssl_certificate_key /etc/ssl/Site.key;
+        proxy_set_header Authorization "placeholder-5";
+        proxy_set_header X-Api-Key $http_x_api_key;
+        proxy_pass http://app:8080;
+    "#]].assert_eq(&replaced.files["site.conf"]);
 }
 
 #[test]
@@ -435,7 +464,7 @@ expect: [{at: end, service: shop_web, running: 1}]  # our promise
     let (_, refusal, code) =
         project.run_with_input("import inspect.json -o cluster.yaml --redact --force", "");
     assert_eq!((code, project.read("cluster.yaml")), (Some(2), second));
-    expect!["swarmlab: cluster.yaml is not replaced, because it has keys that --redact can neither keep nor redact: cluster.shared_paths, images, steps, expect. Write to another file"].assert_eq(refusal.lines().last().expect("a message"));
+    expect!["swarmlab: the output file is not replaced, because --redact can neither keep nor redact what you added to it: cluster.shared_paths, images, steps, expect. Write to another file"].assert_eq(refusal.lines().last().expect("a message"));
 
     // Without additions, nothing is kept, and nothing is refused.
     project.write("cluster.yaml", &first);
@@ -446,6 +475,26 @@ expect: [{at: end, service: shop_web, running: 1}]  # our promise
     );
     assert_eq!(project.read("cluster.yaml"), first);
     project.run("import inspect.json -o cluster.yaml --redact");
+}
+
+#[test]
+fn a_value_keeps_its_placeholder_in_a_second_import() {
+    let project = shop();
+    project.import_running_stack();
+    let variables = || -> Vec<String> {
+        let import = project.read("cluster.yaml");
+        let entries = import.lines().filter(|line| line.contains("=placeholder-"));
+        entries.map(|line| line.trim().to_owned()).collect()
+    };
+    let first = variables();
+
+    project.write(
+        "shop.yml",
+        &SHOP.replace("{API_TOKEN:", "{ACCESS_KEY: new-one1, API_TOKEN:"),
+    );
+    project.import_running_stack();
+    assert_eq!(variables()[0], "- ACCESS_KEY=placeholder-5");
+    assert_eq!(variables()[1..], first);
 }
 
 #[cfg(unix)]

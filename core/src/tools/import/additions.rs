@@ -52,27 +52,45 @@ impl EarlierImport {
         })
     }
 
+    /// Reads the cluster alone, since the other keys may have mistakes.
+    fn cluster(&self) -> Option<ParsedScenario> {
+        let cluster = Mapping::from_iter([("cluster".into(), self.keys["cluster"].clone())]);
+        let (scenario, _) = ParsedScenario::parse(&yaml_of(&cluster)).ok()?;
+        Some(scenario)
+    }
+
+    /// Gives a new import the digests of this one, so that each value keeps its placeholder.
+    pub fn pass_digests_to(&self, import: &mut ParsedScenario) {
+        import.digests = self.cluster().unwrap_or_default().digests;
+    }
+
     /// Gives the nodes of a new import the paths and ports that were stated for them. Returns the
     /// keys that it has kept.
     fn keep_node_keys(&self, import: &mut ParsedScenario) -> Vec<String> {
-        let cluster = Mapping::from_iter([("cluster".into(), self.keys["cluster"].clone())]);
-        let Ok((earlier, _)) = ParsedScenario::parse(&yaml_of(&cluster)) else {
-            return Vec::new();
-        };
-
+        let earlier = self.cluster().unwrap_or_default();
         let mut kept_keys = Vec::new();
         for node in earlier.scenario.nodes {
-            let is_stated = !node.paths.is_empty() || !node.ports_taken.is_empty();
+            let earlier_key_count = kept_keys.len();
+            if !node.paths.is_empty() {
+                kept_keys.push(format!("paths of {}", node.name));
+            }
+            if !node.ports_taken.is_empty() {
+                kept_keys.push(format!("ports_taken of {}", node.name));
+            }
+
             match import.nodes.iter_mut().find(|it| it.name == node.name) {
-                Some(imported) if is_stated => {
+                Some(imported) => {
                     imported.paths = node.paths;
                     imported.ports_taken = node.ports_taken;
                 }
                 // No import has a machine outside of the swarm.
-                None if !node.joined => import.nodes.push(node),
-                _ => continue,
+                None if !node.joined => {
+                    kept_keys.push(format!("the machine {}", node.name));
+                    import.nodes.push(node);
+                }
+                // The node has left the cluster.
+                None => kept_keys.truncate(earlier_key_count),
             }
-            kept_keys = vec!["cluster.nodes".to_owned()];
         }
         kept_keys
     }

@@ -24,7 +24,7 @@ use self::table::PlaceholderTable;
 use self::texts::{Origin, OriginEditor};
 use self::uses::ValueUses;
 use super::KnownValues;
-use crate::base::collections::FlatSet;
+use crate::base::collections::{BTreeSet, FlatSet};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::placeholder;
 use crate::run::scenario::ParsedScenario;
@@ -142,7 +142,8 @@ pub fn with_placeholders(
         cluster::restore_known_values(&mut parts.cluster, &scenario.digests, &uses);
     }
 
-    let mut table = PlaceholderTable::after(parts.highest_placeholder());
+    let present = parts.placeholder_numbers();
+    let mut table = PlaceholderTable::after(&present, first_digests(scenario));
     let keeps_written = request.audience.is_owner() || is_for_teaching;
     OriginEditor::new(&mut table, &uses, request, is_for_teaching).edit(&mut parts, keeps_written);
 
@@ -153,7 +154,7 @@ pub fn with_placeholders(
     parts.hide_remaining(&table, &uses);
 
     if request.audience.gets_digests() {
-        parts.add_digests(table.digests(first_digests(scenario)));
+        parts.add_digests(table.digests(&present));
     }
 
     let yaml = yaml_of(parts.root, parts.cluster);
@@ -223,15 +224,13 @@ impl ScenarioParts {
         }
     }
 
-    fn highest_placeholder(&mut self) -> u32 {
-        let mut highest = 0;
-        let mut note = |text: &mut String| {
-            let numbers = placeholder::find_all(text).map(|it| it.number);
-            highest = numbers.fold(highest, u32::max);
-        };
+    fn placeholder_numbers(&mut self) -> BTreeSet<u32> {
+        let mut numbers = BTreeSet::new();
+        let mut note =
+            |text: &mut String| numbers.extend(placeholder::find_all(text).map(|it| it.number));
         self.edit_texts(&mut |_, text| note(text));
         cluster::edit_free_texts(&mut self.cluster, &mut note);
-        highest
+        numbers
     }
 
     /// Finds out what has become of the texts that the steps give to containers.

@@ -69,25 +69,35 @@ pub(super) fn in_file(content: &str) -> Vec<Range<usize>> {
     places
 }
 
-/// Finds the value in a line such as `password VALUE;`.
+/// Finds the value in a line such as `password VALUE;`, `basicauth / USER VALUE` or
+/// `proxy_set_header X-Api-Key "VALUE";`.
 fn directive_value(line: &str) -> Option<Range<usize>> {
-    let mut words = line.split_whitespace();
-    let (Some(name), Some(word), None) = (words.next(), words.next(), words.next()) else {
-        return None;
+    let directive = line.trim_end().trim_end_matches(';');
+    let mut words = directive.split_whitespace();
+    let first = words.next()?;
+    let name = if first.contains("header") || first == "stats" {
+        words.next()?
+    } else {
+        first
     };
 
-    let value = word.trim_end_matches(';').trim_matches(['"', '\'']);
-    let is_switch = ["on", "off"].contains(&value);
+    let quoted = directive
+        .strip_suffix('"')
+        .and_then(|it| it.rsplit_once('"'));
+    let last_word = words.next_back()?;
+    let value = quoted.map_or(last_word.trim_matches('\''), |(_, value)| value);
+
     // In nginx, `proxy_pass` names a server, and a key is the path of a file.
-    let is_address = name.ends_with("_pass") && !name.contains("auth") || value.contains('/');
-    let is_credential = name
+    let is_address = name.ends_with("_pass") && !name.contains("auth") || value.starts_with('/');
+    let is_setting =
+        ["on", "off", "{"].contains(&value) || value.starts_with('$') || is_reference(value);
+    let is_name = name
         .chars()
-        .all(|it| it.is_alphanumeric() || "_-.".contains(it))
-        && credentials::is_named_password(name, value);
+        .all(|it| it.is_alphanumeric() || "_-.".contains(it));
+    let is_credential = is_name && (name == "auth" || credentials::is_named_password(name, value));
 
     let start = line.rfind(value)?;
-    (is_credential && !is_switch && !is_address && !is_reference(value))
-        .then_some(start..start + value.len())
+    (is_credential && !is_setting && !is_address).then_some(start..start + value.len())
 }
 
 /// Finds the value in `<password>VALUE</password>`.

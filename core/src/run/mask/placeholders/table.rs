@@ -14,6 +14,11 @@ use crate::state::context::ValueDigests;
 #[derive(Default)]
 pub(super) struct PlaceholderTable {
     last_number: u32,
+    /// The digests of an import. A value among them gets its placeholder again, because the user's
+    /// own steps may have that.
+    digests: ValueDigests,
+    /// The placeholder of each of these digests.
+    earlier_placeholders: BTreeMap<String, String>,
     /// The placeholder of each value.
     placeholders: BTreeMap<String, String>,
     /// The credentials and contents of secrets among these values.
@@ -27,12 +32,25 @@ pub(super) struct PlaceholderTable {
 }
 
 impl PlaceholderTable {
-    /// Starts with the number after those that a scenario has already.
-    pub(super) fn after(last_number: u32) -> Self {
-        Self {
-            last_number,
-            ..Self::default()
+    /// Starts after the placeholders that a scenario has, in its texts or among its digests.
+    pub(super) fn after(present: &BTreeSet<u32>, digests: ValueDigests) -> Self {
+        let mut table = Self::default();
+        for (placeholder, digest) in &digests.values {
+            table
+                .earlier_placeholders
+                .insert(digest.clone(), placeholder.clone());
         }
+
+        let of_digests = digests
+            .values
+            .keys()
+            .flat_map(|it| placeholder::find_all(it));
+        let numbers = of_digests
+            .map(|it| it.number)
+            .chain(present.iter().copied());
+        table.last_number = numbers.max().unwrap_or_default();
+        table.digests = digests;
+        table
     }
 
     /// Returns what stands for a value. Blanks and line breaks around it stay. `name` is what the
@@ -52,8 +70,11 @@ impl PlaceholderTable {
             .placeholders
             .entry(value.to_owned())
             .or_insert_with(|| {
-                self.last_number = self.last_number.wrapping_add(1);
-                placeholder::numbered(self.last_number)
+                let earlier = self.earlier_placeholders.get(&self.digests.digest(value));
+                earlier.cloned().unwrap_or_else(|| {
+                    self.last_number = self.last_number.wrapping_add(1);
+                    placeholder::numbered(self.last_number)
+                })
             });
         text.replacen(value, placeholder, 1)
     }
@@ -104,8 +125,13 @@ impl PlaceholderTable {
         ValueMask::new(needles)
     }
 
-    /// Adds the digests of the replaced values to those of earlier placeholders.
-    pub(super) fn digests(&self, mut digests: ValueDigests) -> ValueDigests {
+    /// Returns the digests of the replaced values, and those of the placeholders that were `present`.
+    pub(super) fn digests(&self, present: &BTreeSet<u32>) -> ValueDigests {
+        let mut digests = self.digests.clone();
+        digests
+            .values
+            .retain(|key, _| placeholder::find_all(key).any(|it| present.contains(&it.number)));
+
         for (value, placeholder) in &self.placeholders {
             let digest = digests.digest(value);
             digests.values.insert(placeholder.clone(), digest);

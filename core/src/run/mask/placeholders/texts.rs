@@ -197,17 +197,25 @@ impl<'a> OriginEditor<'a> {
         *content = edited;
     }
 
-    /// Edits a line of an env file. A line that is commented out often has an earlier password.
     fn env_line(&mut self, file_name: &str, line: &str) -> String {
+        let is_from_elsewhere = self.origin == Origin::Elsewhere;
+        // People note earlier passwords and logins there, in any words.
+        if is_from_elsewhere
+            && let Some(comment) = line
+                .trim_start_matches(['\u{feff}', ' ', '\t'])
+                .strip_prefix('#')
+        {
+            return line[..line.len() - comment.len()].to_owned()
+                + &self.table.hide(file_name, comment);
+        }
+
         let Some((name, after_equals)) = assignment(line) else {
-            let is_comment = line.trim_start().starts_with('#');
-            let is_passed_on = is_variable_name(line.trim());
-            // Any other line continues a value, as those of a private key do.
-            return if is_comment || is_passed_on || self.origin == Origin::Written {
+            // A line that passes no variable on continues a value, as those of a private key do.
+            return if is_from_elsewhere && !is_variable_name(line.trim()) {
+                self.hide_credential(file_name, line)
+            } else {
                 self.table
                     .hide_places(file_name, line, &places::in_text(line))
-            } else {
-                self.hide_credential(file_name, line)
             };
         };
 
