@@ -122,7 +122,8 @@ pub(crate) fn warn_of_images(
 ) {
     let mut settings = input.settings.clone();
     settings.extend(variations.iter().flat_map(Variation::settings));
-    for warning in scenario.image_warnings(&settings) {
+    let of_images = scenario.image_warnings(&settings);
+    for warning in of_images.into_iter().chain(scenario.workload_warnings()) {
         complain!("swarmlab: warning: {}", mask::current().text(&warning));
     }
 }

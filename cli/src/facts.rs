@@ -104,6 +104,13 @@ impl FactsFile {
         }
     }
 
+    /// Warns of the entries of `workloads` that name no service.
+    pub(crate) fn warn_of_workloads(&self, project: &StackProject, has_all_stacks: bool) {
+        for warning in project.workload_warnings(has_all_stacks) {
+            complain!("swarmlab: warning: {}: {warning}", self.path.display());
+        }
+    }
+
     /// Says where a file that the user has named is deployed otherwise than stated. Its stack keeps
     /// the guessed name, because the IDs of accepted findings have it.
     pub(crate) fn note_guessed_names(&self, project: &StackProject, syntax: NameSyntax) {

@@ -149,6 +149,7 @@ impl StackReader {
 
         if let Some(file) = &self.facts_file {
             file.note_guessed_names(&self.project, syntax);
+            file.warn_of_workloads(&self.project, self.has_whole_project);
             if self.has_whole_project {
                 file.warn_of_unused_variables(&self.project);
             }

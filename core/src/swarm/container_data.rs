@@ -165,7 +165,7 @@ fn mounted_data<'c>(mount: &'c Mount, container: &ContainerSpec) -> Option<Conta
 
 /// Whether the name of a bind mount says that the host provides it to the container. Few people
 /// mark such a mount as read-only.
-fn is_configuration(mount: &Mount, container: &ContainerSpec) -> bool {
+pub(super) fn is_configuration(mount: &Mount, container: &ContainerSpec) -> bool {
     let target = mount.target.trim_end_matches('/');
     let stores_certificates = CERTIFICATE_STORE_WORDS.iter().any(|it| target.contains(it));
     if mount.kind != MountType::Bind || stores_certificates {

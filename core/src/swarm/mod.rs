@@ -16,7 +16,8 @@
 //! listed and what ran, and `state_facts` tells a search what the state is. `network_joins` has the
 //! race of a node that joins several networks. `task_ends` remembers how the tasks of each slot
 //! have ended, whatever the history limit. `memory` kills the containers that use too much, and
-//! `own_registries` follows the registries that run on its machines.
+//! `own_registries` follows the registries that run on its machines. `kept_data` says whether a
+//! service keeps data, and `restart_risk` whether a new task would get it.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`.
 
@@ -32,6 +33,7 @@ mod degraded_periods;
 mod entrances;
 mod expiry;
 mod invariants;
+pub(crate) mod kept_data;
 mod leader;
 pub(crate) mod local_data;
 pub(crate) mod log_details;
@@ -45,6 +47,7 @@ mod planes;
 mod quorum;
 mod reconnect;
 mod remotes;
+pub(crate) mod restart_risk;
 mod retries;
 mod roles;
 mod service_status;

@@ -38,12 +38,14 @@ export interface Advice {
   adds: string[] | null;
   /** What has to be true of the application for the change to be safe. */
   assumes: string | null;
-  /** The command that makes the change, including any preparation. Absent if the change adds nodes. */
+  /** The command that makes the change, including any preparation. Absent if the change adds nodes, or if `may_lose_data` is set. */
   command: string | null;
   /** What the change requires, and what it makes worse. */
   costs: string[];
   /** The edits that make the change in the stack files. Empty if swarmlab was not given stack files. */
   edits: StackEdit[] | null;
+  /** Whether the change restarts a service that may lose data by that. `what` then begins with the condition under which it is safe, and the change has neither `command` nor `edits`. */
+  may_lose_data: boolean | null;
   /** The command that labels a node, to be run before the changed stack file is deployed. */
   preparation: string | null;
   /** The values of `--set` with which the change was tested, if swarmlab was given a scenario or an import. */
@@ -423,7 +425,7 @@ export interface CutView {
 }
 
 /** What becomes of the data of a task that is replaced, the mildest first. */
-export type DataOutcome = "none" | "shared" | "kept" | "per-node" | "at-risk" | "may-be-lost" | "left-behind" | "lost";
+export type DataOutcome = "none" | "unknown" | "shared" | "kept" | "per-node" | "at-risk" | "may-be-lost" | "left-behind" | "lost";
 
 /** A task that gets requests of a client and does not answer them, because it is gone, cannot be reached, does not listen or is overloaded. */
 export interface DeadEndSight {
@@ -2292,6 +2294,36 @@ export interface MessageArgs {
   /** A comment accepts a finding that is not there.
    * @example this comment ignores {kind}, but there is no such finding for its line or its service */
   "finding.unused_ignore": { kind: string };
+  /** A service whose owner states that it keeps data has no mount for it.
+   * @example {task} lost its data with its container, because no lasting mount holds it */
+  "finding.stated_data_lost": { task: string };
+  /** Advice that restarts a service, after the condition under which that is harmless.
+   * @example {condition}, {advice} */
+  "finding.on_condition": { condition: Message; advice: Message };
+  /** Two conditions of one restart.
+   * @example {first}, and {second} */
+  "finding.both_conditions": { first: Message; second: Message };
+  /** The condition for the restart of a service whose data no lasting mount holds.
+   * @example once the data of {service} is in a named volume or may be lost */
+  "finding.once_data_is_saved": { service: string };
+  /** The condition for the restart of a service whose mount may be at the wrong path.
+   * @example if a mount really holds all data of {service} */
+  "finding.if_mount_holds_data": { service: string };
+  /** The condition for the restart of a service of which nothing is known.
+   * @example if {service} keeps nothing in memory or on disk */
+  "finding.if_nothing_is_kept": { service: string };
+  /** The condition for the restart of a service that can leave its data behind.
+   * @example once {service} is pinned to the node that has its data */
+  "finding.once_pinned": { service: string };
+  /** The condition for the restart of a service whose label several nodes may have.
+   * @example if only one node meets the constraints of {service} */
+  "finding.if_one_node_fits": { service: string };
+  /** The condition for the restart of a service that may run on a paused node.
+   * @example once the node of {service} is no longer paused */
+  "finding.once_node_is_active": { service: string };
+  /** The question that decides whether a single replica may get a second one.
+   * @example does {service} keep anything in memory or on disk? If not, state `keeps-nothing` for it under `workloads`, and `check` tests two replicas */
+  "finding.ask_what_is_kept": { service: string };
   /** A hint that the simulated docker client gives with an error.
    * @example {text} */
   "finding.hint": { text: string };
@@ -3013,10 +3045,10 @@ export interface MessageArgs {
    * @example a health check keeps a task out until it is ready */
   "traffic.add_health_check": Record<never, never>;
   /** What helps against `no_task` when a node is drained or lost.
-   * @example run more replicas, on several nodes */
+   * @example if the service keeps nothing, run more replicas on several nodes */
   "traffic.spread_replicas": Record<never, never>;
   /** What helps against `no_task` during an update.
-   * @example run more replicas, or use `--update-order start-first` */
+   * @example if the service keeps nothing, run more replicas or use `--update-order start-first` */
   "traffic.add_replicas_or_start_first": Record<never, never>;
   /** What helps against `process_ended`.
    * @example let the process finish its requests on SIGTERM, within `--stop-grace-period` */
@@ -4821,9 +4853,12 @@ export interface MessageArgs {
   /** A cell whose service also had two containers for one replica.
    * @example {harm}, runs twice */
   "service_table.and_runs_twice": { harm: Message };
-  /** The spec of the service shows no data.
+  /** The service keeps nothing.
    * @example none */
   "service_table.no_data": Record<never, never>;
+  /** Nothing shows whether the service keeps anything.
+   * @example unknown */
+  "service_table.unknown_data": Record<never, never>;
   /** All nodes reach the data.
    * @example shared */
   "service_table.shared_data": Record<never, never>;
@@ -4836,7 +4871,7 @@ export interface MessageArgs {
   /** The data is in a path of the host, or no run has moved the task.
    * @example may be left behind */
   "service_table.data_at_risk": Record<never, never>;
-  /** The image usually has state, and no mount is known to hold it.
+  /** The service keeps data, and no mount is known to hold it.
    * @example may be lost */
   "service_table.data_may_be_lost": Record<never, never>;
   /** A task has started away from its volume.
@@ -5329,6 +5364,16 @@ type LaterMessageCode =
   | "finding.may_be_too_new"
   | "finding.if_path_is_shared"
   | "finding.unless_data_is_moved"
+  | "finding.stated_data_lost"
+  | "finding.on_condition"
+  | "finding.both_conditions"
+  | "finding.once_data_is_saved"
+  | "finding.if_mount_holds_data"
+  | "finding.if_nothing_is_kept"
+  | "finding.once_pinned"
+  | "finding.if_one_node_fits"
+  | "finding.once_node_is_active"
+  | "finding.ask_what_is_kept"
   | "finding.follow_volume"
   | "finding.copy_data_first"
   | "finding.do_without_key"
@@ -5640,6 +5685,7 @@ type LaterMessageCode =
   | "service_table.never_starts"
   | "service_table.and_runs_twice"
   | "service_table.no_data"
+  | "service_table.unknown_data"
   | "service_table.shared_data"
   | "service_table.kept_data"
   | "service_table.data_per_node"

@@ -17,6 +17,7 @@ files:
       web: {image: "web:${TAG}", deploy: {replicas: 2}}
       db: {image: redis}
 calls: {shop_web: [db]}
+workloads: {web: keeps-nothing, db: [keeps-data, never-twice]}
 steps:
 - {at: 1s, run: docker stack deploy -c shop.yml shop}
 - {at: 30s, crash: worker1}

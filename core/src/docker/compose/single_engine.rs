@@ -270,7 +270,7 @@ impl ComposeProject<'_> {
     fn build(&self) -> Vec<Vec<String>> {
         self.services
             .iter()
-            .filter(|service| is_built(service))
+            .filter(|service| service.signs().is_built)
             .map(|service| arguments(&["build", "--tag", &self.image(service), "."]))
             .collect()
     }
@@ -278,7 +278,7 @@ impl ComposeProject<'_> {
     fn push(&self) -> Vec<Vec<String>> {
         self.services
             .iter()
-            .filter(|service| is_built(service) && !service.body.text_of("image").is_empty())
+            .filter(|service| service.signs().is_built && !service.body.text_of("image").is_empty())
             .map(|service| arguments(&["push", &self.image(service)]))
             .collect()
     }
@@ -359,10 +359,6 @@ fn publish_value(port: &ComposeNode) -> String {
         Some(published) => format!("{published}:{target}{protocol}"),
         None => format!("{target}{protocol}"),
     }
-}
-
-fn is_built(service: &ServiceConfig) -> bool {
-    !service.body.at("build").is_empty()
 }
 
 /// Refuses a service with a key that `up` would lose.

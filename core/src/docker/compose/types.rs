@@ -3,6 +3,7 @@
 use super::value::{ComposeEntry, ComposeNode};
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Span;
+use crate::state::context::StackFileSigns;
 use crate::state::model::PortProtocol;
 
 /// One or several stack files, loaded and merged.
@@ -76,6 +77,16 @@ impl ServiceConfig {
             .map(|entry| entry.key.as_str());
         let items = dependencies.items().iter().filter_map(ComposeNode::text);
         keys.chain(items).collect()
+    }
+
+    /// Returns what its keys show beyond the spec that docker makes of them.
+    pub(crate) fn signs(&self) -> StackFileSigns {
+        let deploy = self.body.at("deploy");
+        let stops_first = deploy.at("update_config").text_of("order") == "stop-first";
+        StackFileSigns {
+            is_built: !self.body.at("build").is_empty(),
+            insists_on_one_task: deploy.count_of("replicas") == Some(1) && stops_first,
+        }
     }
 }
 

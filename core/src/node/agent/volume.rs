@@ -9,7 +9,7 @@
 use std::sync::Arc;
 
 use crate::base::ids::{NodeId, TaskId};
-use crate::state::context::{Context, FaultEvent, LeftData};
+use crate::state::context::{Context, FaultEvent, LeftData, WorkloadTrait};
 use crate::state::model::{LocalVolume, Mount, MountType, SlotKey, Task, TaskSpec, TaskState};
 use crate::state::template::expand_templates;
 
@@ -87,7 +87,12 @@ fn ensure_volume(context: &mut Context, node: NodeId, task: Option<TaskId>, moun
         if is_empty {
             context.record_fault(FaultEvent::DataLeft(Box::new(left.clone())));
         }
-        context.incidents.note_left_data(now, left);
+
+        let service = context.store.service_by_name(&left.service);
+        let workloads = &context.workloads;
+        if !service.is_some_and(|it| workloads.states(it, WorkloadTrait::KeepsNothing)) {
+            context.incidents.note_left_data(now, left);
+        }
     }
 }
 

@@ -6,7 +6,7 @@
 //!
 //! Left out: what docker itself explains, such as a refused update of a config.
 
-use super::stalls::{Stall, StallKind, node_reference, restart_supervisor};
+use super::stalls::{Stall, StallKind, node_reference, restart_supervisor, restarting_advice};
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::time::SECOND;
 use crate::base::units::Duration;
@@ -124,6 +124,11 @@ impl<'s> PitfallFinder<'s> {
         CommandLine::with(&command, self.service.name())
     }
 
+    /// Returns `advice` about an update with these flags, which replaces the tasks that run.
+    fn restarting(&self, advice: fn(CommandLine) -> Message, flags: &str) -> Message {
+        restarting_advice(self.swarm, self.service, advice(self.update_command(flags)))
+    }
+
     /// Detects containers that were stopped for failing their health check. A server then exits
     /// with 0, so docker shows no error.
     fn find_failed_health_check(&self) -> Option<Pitfall> {
@@ -206,7 +211,7 @@ impl<'s> PitfallFinder<'s> {
         let grace_ns = old.spec.container.stop_grace_period_ns?;
         Some(Pitfall {
             message: message::two_in_slot(&self.name(old), Duration(grace_ns)),
-            remedy: message::shorter_grace(self.update_command("--stop-grace-period 1m")),
+            remedy: self.restarting(message::shorter_grace, "--stop-grace-period 1m"),
         })
     }
 
@@ -231,7 +236,7 @@ impl<'s> PitfallFinder<'s> {
         let window = Duration(policy.window_ns);
         Some(Pitfall {
             message: message::attempts_never_reached(&names, policy.max_attempts, window, delay),
-            remedy: message::count_all_attempts(self.update_command("--restart-window 0s")),
+            remedy: self.restarting(message::count_all_attempts, "--restart-window 0s"),
         })
     }
 

@@ -29,6 +29,7 @@ use crate::state::model::{
     Availability, Network, Node, NodeState, Service, ServiceMode, SlotKey, Task, TaskState,
     UpdateState,
 };
+use crate::swarm::restart_risk::{RestartRisk, with_conditions};
 use crate::swarm::{Quorum, Swarm};
 
 /// The subnet to suggest when the ingress network is full. Older versions of docker gave it to that
@@ -67,6 +68,18 @@ impl Stall {
             remedy,
         }
     }
+}
+
+/// Returns advice whose command replaces all tasks of a service, after the conditions under which
+/// that loses no data.
+pub(super) fn restarting_advice(swarm: &Swarm, service: &Service, advice: Message) -> Message {
+    let mut tasks = swarm.kernel.store.tasks_of_service(service.id);
+    let has_serving_task = tasks.any(|task| task.status.state == TaskState::Running);
+
+    // What a task has kept in its container is gone once it has ended, but its volume is not.
+    let mut risks = swarm.restart_risks(service);
+    risks.retain(|risk| has_serving_task || *risk == RestartRisk::Unpinned);
+    with_conditions(advice, &risks, service.name())
 }
 
 /// The kinds of things that can be stuck until an operator acts.
@@ -598,6 +611,7 @@ impl<'s> StallFinder<'s> {
         replacement.spec = Arc::clone(&self.service.spec.task);
         let force =
             service::replace_unscheduled(self.command_line("docker service update --force"));
+        let force = restarting_advice(self.swarm, self.service, force);
         let remedy = match self.swarm.advice_for(&Arc::new(replacement)) {
             Some(advice) => reason::first_then(advice, force),
             None => force,
@@ -691,7 +705,8 @@ impl<'s> StallFinder<'s> {
         };
 
         let force = self.command_line("docker service update --force");
-        self.report(StallKind::GivenUp, message, service::force_update(force));
+        let remedy = restarting_advice(self.swarm, self.service, service::force_update(force));
+        self.report(StallKind::GivenUp, message, remedy);
     }
 
     /// Finds tasks of a job that wait for a lost node, and a job that gave up.

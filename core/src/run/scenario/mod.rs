@@ -116,7 +116,9 @@ use crate::base::yaml::NodeRef;
 use crate::node::traffic::ClientSetup;
 use crate::shell::HostShells;
 use crate::state::chance::{ChoiceList, TieRule};
-use crate::state::context::{ServiceOverrides, Ties};
+#[cfg(feature = "schema")]
+use crate::state::context::WorkloadsSchema;
+use crate::state::context::{ServiceOverrides, Ties, Workloads};
 use crate::state::engine::Image;
 use crate::state::model::{Availability, GenericResource, Labels, NodeRole, Platform, Plugin};
 
@@ -259,6 +261,12 @@ struct ScenarioFile {
     /// `api: [db:5432]`. The names are resolved in the networks of the caller.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     calls: BTreeMap<String, Vec<String>>,
+    /// What the programs of services keep, by service: `api: keeps-nothing`, `db: keeps-data`,
+    /// `beat: [keeps-nothing, never-twice]`. That decides which fixes may restart a service or give
+    /// it a second task.
+    #[serde(skip_serializing_if = "Workloads::is_empty")]
+    #[cfg_attr(feature = "schema", schemars(with = "WorkloadsSchema"))]
+    workloads: Workloads,
     /// Clients that send requests to the services.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     traffic: Vec<traffic::ClientFile>,
@@ -425,6 +433,7 @@ fn from_file(
         has_realistic_ties: file.ties == Some(TieRule::Realistic),
         join_order: file.cluster.join_order,
         shared_paths: file.cluster.shared_paths.clone(),
+        workloads: file.workloads.clone(),
         // No file has these two. Tools set them later.
         edits: Vec::new(),
         mask: ValueMask::default(),
@@ -599,6 +608,7 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
         has_realistic_ties: _,
         join_order,
         shared_paths,
+        workloads,
         // No file has these two.
         edits: _,
         mask: _,
@@ -661,6 +671,7 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
         environment: scenario.environment.clone(),
         // The calls are among the steps.
         calls: BTreeMap::new(),
+        workloads: workloads.clone(),
         traffic: scenario
             .traffic
             .iter()

@@ -18,8 +18,7 @@ use crate::base::diagnostic::{Code, Diagnostics};
 use crate::base::mask::ValueMask;
 use crate::base::yaml::{NodeRef, YamlDocument};
 use crate::state::chance::{ChoiceList, JoinOrder};
-use crate::state::context::ServiceOverrides;
-use crate::state::context::SharedPaths;
+use crate::state::context::{ServiceOverrides, SharedPaths, Workloads};
 use crate::state::engine::ImageMemory;
 use crate::state::model::{NodeRole, SpecEdit};
 
@@ -62,6 +61,8 @@ pub struct ParsedScenario {
     pub(crate) join_order: Option<JoinOrder>,
     /// The key `cluster.shared_paths`.
     pub(crate) shared_paths: SharedPaths,
+    /// The key `workloads`.
+    pub(crate) workloads: Workloads,
     /// Changes to the services with these names, with which a remedy is tested. No file has them.
     pub(crate) edits: Vec<(String, SpecEdit)>,
     /// What reports about it hide. No file has it.

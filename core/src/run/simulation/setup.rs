@@ -77,6 +77,7 @@ pub(super) fn build_stage(
     configure_hosts(&mut swarm, scenario);
     swarm.set_image_memory(image_memory(scenario));
     swarm.kernel.shared_paths = scenario.shared_paths.clone();
+    swarm.kernel.workloads = scenario.workloads.clone();
 
     // The nodes come before their managers, and those before the services that they schedule.
     let nodes = create_cluster(&mut swarm, scenario, prepared);

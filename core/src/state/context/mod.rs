@@ -15,6 +15,7 @@ mod record;
 mod settings;
 mod shared_paths;
 mod state_facts;
+mod workloads;
 
 pub use changed::Changed;
 pub(crate) use changed::{ChangedObjects, ContainerNews};
@@ -30,6 +31,9 @@ pub use recent::RecentChanges;
 pub use record::{RaftStep, Record, RecordKind, Trace};
 pub use settings::{Amendment, Components, Settings, Ties};
 pub(crate) use shared_paths::{SharedPaths, is_within};
+#[cfg(feature = "schema")]
+pub(crate) use workloads::WorkloadsSchema;
+pub(crate) use workloads::{StackFileSigns, WorkloadTrait, Workloads, name_in_stack};
 
 use std::sync::Arc;
 
@@ -96,6 +100,8 @@ pub struct Context {
     pub(crate) image_memory: Arc<FlatMap<String, ImageMemory>>,
     /// The paths of the hosts in which all nodes see the same files.
     pub(crate) shared_paths: SharedPaths,
+    /// What the owners state of their services. Only findings and advice depend on it.
+    pub(crate) workloads: Workloads,
     /// The ports of machines.
     pub ports: HostPorts,
     /// Recent changes of the store, for `docker events`.
@@ -115,6 +121,8 @@ pub struct Context {
     pub(crate) incidents: Incidents,
     /// The `depends_on` of each deployed service. A swarm ignores it, so only reports read it.
     pub(crate) dependencies: Arc<BTreeMap<String, Vec<String>>>,
+    /// What the stack files show of the deployed services, by name. Only advice depends on it.
+    pub(crate) stack_file_signs: Arc<BTreeMap<String, StackFileSigns>>,
     /// What the snapshot of a real cluster has shown.
     pub(crate) observed: Arc<Observed>,
     /// What the run has used of its budget.
@@ -191,6 +199,7 @@ impl Context {
             images: Images::new(&settings.images),
             image_memory: Arc::default(),
             shared_paths: SharedPaths::default(),
+            workloads: Workloads::default(),
             ports: HostPorts::default(),
             recent: RecentChanges::default(),
             changed: Changed::default(),
@@ -201,6 +210,7 @@ impl Context {
             incidents: Incidents::default(),
             fault_events: Arc::default(),
             dependencies: Arc::default(),
+            stack_file_signs: Arc::default(),
             observed: Arc::default(),
             meter: Meter::default(),
             container_news: ContainerNews::default(),

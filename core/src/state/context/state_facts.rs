@@ -36,6 +36,8 @@ impl HasStateFacts for Context {
             ids: _,
             image_memory: _,
             shared_paths: _,
+            workloads: _,
+            stack_file_signs: _,
             edits: _,
             mask: _,
             overrides: _,

@@ -39,7 +39,7 @@ pub(crate) use registries::{HUB, RegistrySelector, StoppedRegistries, registry_h
 pub use session::{Assignments, StatusReport};
 pub(crate) use tag::{image_name, is_official, tag_version};
 pub use timing::{EngineTiming, STORAGE_PLUGIN_NS};
-pub(crate) use well_known::WellKnownImage;
+pub(crate) use well_known::{ImageRole, WellKnownImage};
 
 use crate::base::collections::BTreeMap;
 use crate::state::model::LocalVolume;

@@ -30,6 +30,16 @@ const TAG_WORDS: &str = "v latest stable mainline lts edge alpine slim perl apac
 /// Shorter names are too close to those of other official images: `mono`, `mongo`.
 const MISSPELLED_LENGTH_MIN: usize = 5;
 
+/// What the program of an image does with data.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum ImageRole {
+    /// It keeps nothing that a new container would miss.
+    Stateless,
+    /// It is a database, a cache or a queue.
+    Store,
+}
+
 /// An entry of `well_known.yaml`, whose header explains the keys.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -38,6 +48,7 @@ struct WellKnownFile {
     command: Vec<String>,
     port: Option<u32>,
     answer: Option<String>,
+    role: Option<ImageRole>,
     volumes: Vec<String>,
     builds: Vec<BuildFile>,
     newest: Vec<u32>,
@@ -164,6 +175,7 @@ pub(crate) struct WellKnownImage {
     /// The port and the answer that every run assumes.
     pub(crate) port: Option<u32>,
     pub(crate) answer: Option<&'static str>,
+    pub(crate) role: Option<ImageRole>,
     volumes: &'static [String],
     builds: &'static [BuildFile],
     newest: &'static [u32],
@@ -207,6 +219,7 @@ impl WellKnownImage {
             command: file.command.iter().map(String::as_str).collect(),
             port: file.port,
             answer: file.answer.as_deref(),
+            role: file.role,
             volumes: &file.volumes,
             needs: typical.map_or(&[], |it| &it.needs),
             running,

@@ -2,6 +2,7 @@
 #
 # entrypoint, command  as in the image's Dockerfile
 # port, answer         where it listens and what it says
+# role                 `stateless` if it keeps nothing, `store` for a database, a cache or a queue
 # volumes              where it keeps data
 # builds               what differs by tag. The first that fits counts, and nothing is known if none does:
 #   like, from         a part of the tag; the first version. A tag without a version counts as the newest
@@ -29,13 +30,14 @@ caddy:
   builds: [{has: wget nc}]
   command: [caddy, run, --config, /etc/caddy/Caddyfile, --adapter, caddyfile]
   typical: {answer: "<title>Caddy works!</title>"}
-containous/whoami: {port: 80, answer: "Hostname: {hostname}", builds: &bare [{lacks: curl wget nc nslookup ping}]}
+containous/whoami: {role: stateless, port: 80, answer: "Hostname: {hostname}", builds: &bare [{lacks: curl wget nc nslookup ping}]}
 debian: {command: [bash], builds: *bare}
-dockersamples/visualizer: {command: [npm, start], port: 8080}
+dockersamples/visualizer: {role: stateless, command: [npm, start], port: 8080}
 drupal:
   builds: &curl [{has: curl}]
   typical: {port: 80, warm_up: 1s, answer: "<title>Choose language | Drupal</title>"}
 elasticsearch:
+  role: store
   builds: *curl
   volumes: [/usr/share/elasticsearch/data]
   typical:
@@ -53,11 +55,13 @@ grafana/grafana:
   volumes: [/var/lib/grafana]
   typical: {port: 3000, warm_up: 3s, answer: "<title>Grafana</title>"}
 haproxy:
+  role: stateless
   entrypoint: [docker-entrypoint.sh]
   command: [haproxy, -f, /usr/local/etc/haproxy/haproxy.cfg]
   builds: &both [&alpine {like: alpine, has: wget nc, lacks: curl}, {lacks: curl wget nc}]
-hello-world: {command: [/hello]}
+hello-world: {role: stateless, command: [/hello]}
 httpd:
+  role: stateless
   newest: [2, 4]
   tools: httpd apachectl
   builds: *both
@@ -65,6 +69,7 @@ httpd:
   port: 80
   typical: {answer: "<html><body><h1>It works!</h1></body></html>"}
 mariadb:
+  role: store
   tools: mariadb mariadb-admin healthcheck.sh
   entrypoint: [docker-entrypoint.sh]
   command: [mariadbd]
@@ -82,8 +87,9 @@ mariadb:
     - MYSQL_RANDOM_ROOT_PASSWORD
     - MYSQL_ALLOW_EMPTY_PASSWORD
     refusal: "Database is uninitialized and password option is not specified"
-memcached: {entrypoint: [docker-entrypoint.sh], command: [memcached], port: 11211, builds: *both}
+memcached: {role: store, entrypoint: [docker-entrypoint.sh], command: [memcached], port: 11211, builds: *both}
 mongo:
+  role: store
   tools: mongosh
   entrypoint: [docker-entrypoint.sh]
   command: [mongod]
@@ -91,6 +97,7 @@ mongo:
   volumes: [/data/db]
   typical: {warm_up: 2s, ready: Waiting for connections}
 mysql:
+  role: store
   tools: mysql mysqladmin mysqldump
   entrypoint: [docker-entrypoint.sh]
   command: [mysqld]
@@ -102,6 +109,7 @@ mysql:
     needs: [MYSQL_ROOT_PASSWORD, MYSQL_RANDOM_ROOT_PASSWORD, MYSQL_ALLOW_EMPTY_PASSWORD]
     refusal: "Database is uninitialized and password option is not specified"
 nginx:
+  role: stateless
   newest: [1, 29]
   tools: nginx-debug envsubst
   executes_options: true
@@ -118,6 +126,7 @@ node:
   command: [node]
   builds: [*alpine, {like: slim, from: "14", lacks: curl wget nc}, {like: slim}, {has: curl wget}]
 portainer/agent:
+  role: stateless
   entrypoint: [./agent]
   typical: {port: 9001}
 portainer/portainer-ce:
@@ -125,6 +134,7 @@ portainer/portainer-ce:
   volumes: [/data]
   typical: {warm_up: 2s, answer: "<title>Portainer</title>"}
 postgres:
+  role: store
   newest: [18]
   tools: psql pg_isready pg_dump
   builds: *both
@@ -139,6 +149,7 @@ postgres:
     needs: [POSTGRES_PASSWORD, POSTGRES_HOST_AUTH_METHOD=trust]
     refusal: "Error: Database is uninitialized and superuser password is not specified."
 prom/node-exporter:
+  role: stateless
   newest: [1]
   builds: *busybox
   entrypoint: [/bin/node_exporter]
@@ -151,6 +162,7 @@ prom/prometheus:
   typical: {port: 9090, warm_up: 1s, answer: "<title>Prometheus</title>"}
 python: {command: [python3], tools: python pip, builds: [*alpine, {like: slim, lacks: curl wget nc}, {has: curl wget}]}
 rabbitmq:
+  role: store
   tools: rabbitmqctl rabbitmq-diagnostics
   builds: *both
   entrypoint: [docker-entrypoint.sh]
@@ -158,6 +170,7 @@ rabbitmq:
   volumes: [/var/lib/rabbitmq]
   typical: {warm_up: 8s, ready: Server startup complete}
 redis:
+  role: store
   newest: [8]
   tools: redis-cli
   builds: *both
@@ -173,11 +186,12 @@ registry:
   volumes: [/var/lib/registry]
   typical: {port: 5000}
 traefik:
+  role: stateless
   entrypoint: [/entrypoint.sh]
   command: [traefik]
   port: 80
   builds: [{from: "2", has: wget nc, lacks: curl}]
-traefik/whoami: {entrypoint: [/whoami], port: 80, answer: "Hostname: {hostname}", builds: *bare}
+traefik/whoami: {role: stateless, entrypoint: [/whoami], port: 80, answer: "Hostname: {hostname}", builds: *bare}
 ubuntu: {command: [/bin/bash], builds: *bare}
 wordpress:
   builds: *curl

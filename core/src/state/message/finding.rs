@@ -162,6 +162,29 @@ messages! {
     /// A comment accepts a finding that is not there.
     unused_ignore(kind: &str) = "this comment ignores {kind}, but there is no such finding for its line or its service";
 
+    /// A service whose owner states that it keeps data has no mount for it.
+    stated_data_lost(task: &str) = "{task} lost its data with its container, because no lasting mount holds it";
+
+    /// Advice that restarts a service, after the condition under which that is harmless.
+    on_condition(condition: Message, advice: Message) = "{condition}, {advice}";
+    /// Two conditions of one restart.
+    both_conditions(first: Message, second: Message) = "{first}, and {second}";
+    /// The condition for the restart of a service whose data no lasting mount holds.
+    once_data_is_saved(service: &str) = "once the data of {service} is in a named volume or may be lost";
+    /// The condition for the restart of a service whose mount may be at the wrong path.
+    if_mount_holds_data(service: &str) = "if a mount really holds all data of {service}";
+    /// The condition for the restart of a service of which nothing is known.
+    if_nothing_is_kept(service: &str) = "if {service} keeps nothing in memory or on disk";
+    /// The condition for the restart of a service that can leave its data behind.
+    once_pinned(service: &str) = "once {service} is pinned to the node that has its data";
+    /// The condition for the restart of a service whose label several nodes may have.
+    if_one_node_fits(service: &str) = "if only one node meets the constraints of {service}";
+    /// The condition for the restart of a service that may run on a paused node.
+    once_node_is_active(service: &str) = "once the node of {service} is no longer paused";
+    /// The question that decides whether a single replica may get a second one.
+    ask_what_is_kept(service: &str) =
+        "does {service} keep anything in memory or on disk? If not, state `keeps-nothing` for it under `workloads`, and `check` \
+         tests two replicas";
     /// A hint that the simulated docker client gives with an error.
     hint(text: &str) = "{text}";
     /// What helps against the missing file of a config.

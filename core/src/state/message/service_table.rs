@@ -60,8 +60,10 @@ messages! {
     /// A cell whose service also had two containers for one replica.
     and_runs_twice(harm: Message) = "{harm}, runs twice";
 
-    /// The spec of the service shows no data.
+    /// The service keeps nothing.
     no_data() = "none";
+    /// Nothing shows whether the service keeps anything.
+    unknown_data() = "unknown";
     /// All nodes reach the data.
     shared_data() = "shared";
     /// The task can only run on the node that has its data.
@@ -70,7 +72,7 @@ messages! {
     data_per_node() = "one per node";
     /// The data is in a path of the host, or no run has moved the task.
     data_at_risk() = "may be left behind";
-    /// The image usually has state, and no mount is known to hold it.
+    /// The service keeps data, and no mount is known to hold it.
     data_may_be_lost() = "may be lost";
     /// A task has started away from its volume.
     data_left_behind() = "left behind";

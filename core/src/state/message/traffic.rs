@@ -96,9 +96,9 @@ messages! {
     /// What helps against `not_ready`.
     add_health_check() = "a health check keeps a task out until it is ready";
     /// What helps against `no_task` when a node is drained or lost.
-    spread_replicas() = "run more replicas, on several nodes";
+    spread_replicas() = "if the service keeps nothing, run more replicas on several nodes";
     /// What helps against `no_task` during an update.
-    add_replicas_or_start_first() = "run more replicas, or use `--update-order start-first`";
+    add_replicas_or_start_first() = "if the service keeps nothing, run more replicas or use `--update-order start-first`";
     /// What helps against `process_ended`.
     finish_requests() =
         "let the process finish its requests on SIGTERM, within `--stop-grace-period`";

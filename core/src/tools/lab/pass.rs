@@ -143,7 +143,8 @@ impl PassTally {
 
     /// Notes what was at stake in a search, and what it leaves open.
     pub(super) fn note_stakes(&mut self, batch: &SequenceBatch, results: &[SequenceResult]) {
-        for warning in batch.space.user_scenario.image_warnings(&[]) {
+        let scenario = &batch.space.user_scenario;
+        for warning in [scenario.image_warnings(&[]), scenario.workload_warnings()].concat() {
             self.stakes.push(format!("Warning: {warning}"));
         }
         for tolerance in batch.untested_tolerances(results) {

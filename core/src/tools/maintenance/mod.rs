@@ -9,6 +9,7 @@
 //! Left out: nodes that are maintained at the same time, and upgrades of the engine.
 
 mod clients;
+mod data;
 mod document;
 mod judge;
 mod order;
@@ -141,8 +142,7 @@ pub struct NodeMaintenance {
     pub interruptions: Vec<Interruption>,
     /// Tasks that fit on no other node and wait for this one.
     pub unplaced: Vec<Unplaced>,
-    /// The tasks that move to another node and find an empty volume there, because their data stays
-    /// behind.
+    /// The tasks that start without their data, because it stays on this node or no mount holds it.
     pub left_behind: Vec<Message>,
     /// The managers that remain while this node is down, if it is a manager.
     pub managers: Option<Managers>,

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::clients::MaintenanceClients;
+use super::data::{DrainEffect, DrainLoss, DrainedTasks};
 use super::{
     Maintenance, Managers, NodeMaintenance, OrderBy, Rehearsal, SCHEMA_VERSION, judge, rehearsed,
     script,
@@ -11,8 +12,8 @@ use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::run::availability::running::AvailabilityWatch;
 use crate::run::availability::uptime::{self, ServiceUptime};
-use crate::run::report::finding::{ServiceProblem, SwarmFinding, SwarmObserver};
-use crate::run::report::verdict::Verdict;
+use crate::run::report::finding::{ServiceProblem, SwarmFinding, SwarmObserver, worst_first};
+use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::run::scenario::Action;
 use crate::run::simulation::{RunLimit, Simulation};
 use crate::state::context::{LeftData, RecordKind};
@@ -36,12 +37,15 @@ impl Rehearsal {
             .iter()
             .filter_map(|id| Some(store.service(*id)?.name()))
             .collect();
-        let (problems, events) = self.observe(&run.simulation, &restarting_services);
+        let (problems, mut events) = self.observe(&run.simulation, &restarting_services);
+        events.extend(run.losses.iter().map(DrainLoss::finding));
+        let events = worst_first(events);
         let verdict = self.initial_verdict(&run.simulation, &restarting_services);
         let uptime = run.uptime(began_at);
         let services_without_data = run
             .left_behind(began_at)
             .map(|it| it.service.clone())
+            .chain(run.losses.iter().map(|it| it.service.clone()))
             .collect();
         let short: Vec<Shortfall> = problems.iter().filter_map(Shortfall::of).collect();
         let mut services = run.running.services(now);
@@ -113,6 +117,16 @@ impl Rehearsal {
                  maintenance starts"
             ));
         }
+
+        let swarm = self.simulation.swarm();
+        let doubtful = swarm.kernel.store.services().filter(|service| {
+            DrainEffect::of(swarm, service) == DrainEffect::Doubtful
+                && !restarting_services.contains(&service.name())
+        });
+        verdict.assume(
+            AssumptionKind::UnknownData,
+            doubtful.map(|it| it.name().to_owned()),
+        );
         verdict
     }
 
@@ -151,6 +165,7 @@ impl Rehearsal {
             reboot_ns: self.reboot_ns,
             convergence: &self.convergence,
             awaiting_quorum: Vec::new(),
+            losses: Vec::new(),
             waited_before: rehearse::unplaced(self.simulation.swarm(), None),
         }
     }
@@ -182,6 +197,7 @@ struct MaintenanceRun<'r> {
     waited_before: Vec<Unplaced>,
     /// The nodes after whose turns the swarm only waited for its quorum.
     awaiting_quorum: Vec<String>,
+    losses: Vec<DrainLoss>,
 }
 
 impl MaintenanceRun<'_> {
@@ -194,6 +210,7 @@ impl MaintenanceRun<'_> {
         self.clients.begin_turn(&mut self.simulation, &node);
         let failed_lines_before = self.simulation.failed_lines().len();
         let running_before = self.running_on(node.id);
+        let drained_tasks = DrainedTasks::on(self.simulation.swarm(), node.id);
 
         // Drain the node, and see how the cluster does without it.
         let turn = NodeTurn::of(self.simulation.swarm(), name);
@@ -214,6 +231,15 @@ impl MaintenanceRun<'_> {
             self.awaiting_quorum.push(name.to_owned());
         }
 
+        let mut losses = drained_tasks.losses(self.simulation.swarm());
+        losses.retain(|it| !self.convergence.is_restarting_service(&it.service));
+        let left_behind = self
+            .left_behind(turn_began_at)
+            .map(LeftData::message)
+            .chain(losses.iter().map(|it| it.message.clone()))
+            .collect();
+        self.losses.extend(losses);
+
         let now = self.now();
         let interruptions = self
             .uptime(turn_began_at)
@@ -232,10 +258,7 @@ impl MaintenanceRun<'_> {
             failed_requests: self.failed_requests() - failed_requests_before,
             interruptions,
             unplaced,
-            left_behind: self
-                .left_behind(turn_began_at)
-                .map(LeftData::message)
-                .collect(),
+            left_behind,
             managers,
             refusals: refusals
                 .map(|it| it.masked(self.simulation.mask()).to_string())

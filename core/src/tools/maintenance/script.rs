@@ -4,15 +4,15 @@
 use std::fmt::Write as _;
 
 use super::NodeMaintenance;
+use super::data::DrainEffect;
 use super::rehearsed::{RehearsedState, SERVICE_FORMAT, hostname};
 use crate::base::collections::FlatSet;
 use crate::shell::quoted;
 use crate::state::context::Context;
 use crate::state::model::{Availability, Service, ServiceMode};
-use crate::swarm::local_data::is_local_volume;
 use crate::swarm::{ServiceStatus, Swarm};
 use crate::tools::plan::Shortfall;
-use crate::tools::rehearse::{Unplaced, possible_nodes};
+use crate::tools::rehearse::Unplaced;
 
 const HEAD: &str = r#"#!/bin/sh
 # Drains and reboots the nodes of a swarm one after the other, as `swarmlab maintain` has rehearsed it.
@@ -21,7 +21,7 @@ const HEAD: &str = r#"#!/bin/sh
 #   BOOT_ID  proves the reboot, such as 'ssh "root@$NODE" cat /proc/sys/kernel/random/boot_id';
 #            default: the managers have to see the node Down
 #   UNLOCK   unlocks the manager $NODE, such as 'ssh "root@$NODE" docker swarm unlock <key'
-#   ALLOW    checks to skip, with commas: changes, quorum, data, address
+#   ALLOW    checks to skip, with commas: changes, quorum, data, unknown-data, address
 #   TIMEOUT  seconds for each wait; default: 900
 # shellcheck disable=SC2317,SC2329 # `await` calls the checks.
 "#;
@@ -53,7 +53,17 @@ pub(super) fn script(
     let global = service_names(context, |service| {
         is_global(service) && ServiceStatus::of(swarm, service).running > 0
     });
-    let movable = service_names(context, |service| can_leave_its_data(context, service));
+    let with_effect = |effect| {
+        service_names(context, |service| {
+            // The container of a task that keeps restarting has nothing to lose.
+            let is_spared =
+                effect != DrainEffect::LeftBehind && restarting_services.contains(&service.name());
+            DrainEffect::of(swarm, service) == effect && !is_spared
+        })
+    };
+    let movable = with_effect(DrainEffect::LeftBehind);
+    let unsaved = with_effect(DrainEffect::Lost);
+    let doubtful = with_effect(DrainEffect::Doubtful);
 
     let rehearsed = RehearsedState::of(context);
     let quoted_lines: Vec<String> = rehearsed.lines.iter().map(|it| quoted(it)).collect();
@@ -75,7 +85,9 @@ pub(super) fn script(
          unwatched={unwatched}\n\
          short={short}\n\
          global={global}\n\
-         movable_with_data={movable}\n\n\
+         movable_with_data={movable}\n\
+         unsaved_data={unsaved}\n\
+         unknown_data={doubtful}\n\n\
          {FUNCTIONS}\n\
          {turn_lines}\
          rm -f \"$PROGRESS\"\n\
@@ -96,14 +108,6 @@ fn service_names(context: &Context, is_selected: impl Fn(&Service) -> bool) -> S
         .map(|service| service.name())
         .collect();
     quoted(&names.join(" "))
-}
-
-/// Whether a task of the service can move away from a local volume.
-fn can_leave_its_data(context: &Context, service: &Service) -> bool {
-    let spec = &service.spec;
-    matches!(spec.mode, ServiceMode::Replicated { .. })
-        && spec.task.container.mounts.iter().any(is_local_volume)
-        && possible_nodes(context, service).len() > 1
 }
 
 /// How many tasks of a service the script waits for.

@@ -102,7 +102,7 @@ survey() {
 # judge PROGRAM: fails if this awk program, which reads $view, prints a problem.
 judge() {
   problem=$(print "$view" | awk -v me="@$id" -v unwatched="$unwatched" -v short="$short $waiting" -v down="$down" \
-    -v global="$global" -v movable="$movable_with_data" '
+    -v global="$global" -v movable="$movable_with_data" -v unsaved="$unsaved_data" -v unknown="$unknown_data" '
     function among(list, it) { return index(" " list " ", " " it " ") }
     $1 == "node" { state[$2] = $3; availability[$2] = $4; raft[$2] = $5 }
     $1 == "service" { name[substr($2, 1, 12)] = $3 }
@@ -120,7 +120,14 @@ judge() {
   }
   keeps_data() {
     allows data || judge '$1 == "task" && $2 == me && $3 ~ /^(Ready|Running)$/ && among(movable, service) {
-      print task " would start on another node, without its data. Pin it, or set ALLOW=data." }'
+      print task " would start on another node, without its data. Pin it, or set ALLOW=data." }
+      $1 == "task" && $2 == me && $3 ~ /^(Ready|Running)$/ && among(unsaved, service) {
+      print task " would lose its data, which no volume holds. Move it into one, or set ALLOW=data." }'
+  }
+  spares_unknown_data() {
+    allows data || allows unknown-data ||
+      judge '$1 == "task" && $2 == me && $3 ~ /^(Ready|Running)$/ && among(unknown, service) {
+        print task " may keep data that a new task would lack. If not, state that under workloads, or set ALLOW=unknown-data." }'
   }
   keeps_quorum() {
     allows quorum || judge '$1 == "node" && $5 != "" { all++ }
@@ -359,6 +366,7 @@ drain_and_reboot() {
   check_boot_command
   must keeps_quorum
   must keeps_data
+  must spares_unknown_data
   note begun yes
   # Forget an earlier accepted reboot, because a node that goes down from here on does not prove that it happened.
   note accepted no

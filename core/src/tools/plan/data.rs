@@ -9,6 +9,7 @@ use crate::state::context::{Context, LeftData};
 use crate::state::message::{Message, risk as message};
 use crate::state::model::{Mount, MountType, Service, Task, TaskState};
 use crate::state::store::Store;
+use crate::swarm::kept_data::{KeptData, stated_data};
 use crate::swarm::local_data::is_local_volume;
 use crate::tools::rehearse::unsaved_data;
 
@@ -38,6 +39,10 @@ pub(super) fn volume_risks(
     let mut risks = Vec::new();
 
     for old in before.store.services().filter(|it| is_in_stack(it)) {
+        if stated_data(after, old) == Some(KeptData::Nothing) {
+            continue;
+        }
+
         let is_replaced = changes
             .iter()
             .any(|it| it.name == old.name() && it.replaced_tasks > 0);

@@ -132,11 +132,16 @@ impl StackProject {
         }
     }
 
-    /// Gives a cluster the owner's shared paths, and the caller's version of Docker, or else the
-    /// owner's if it states none.
+    /// Gives a cluster the owner's shared paths and workloads, and the caller's version of Docker,
+    /// or else the owner's if it states none.
     pub(super) fn apply_facts_to(&self, cluster: &mut ParsedScenario) {
         if let Some(facts) = &self.facts {
             cluster.shared_paths.add(&facts.shared_paths);
+            // The entries for other stacks would only be reported as misspelled.
+            if !facts.workloads.is_empty() {
+                let services = [self.service_names(), cluster.service_names()].concat();
+                cluster.workloads.add(&facts.workloads, &services);
+            }
         }
 
         if let Some(choice) = self.engine {

@@ -4,15 +4,17 @@ use serde::{Deserialize, Deserializer};
 
 use super::StackProject;
 use crate::base::collections::{BTreeMap, CollectTree as _, FlatSet};
-use crate::base::diagnostic::{Code, Diagnostics};
+use crate::base::diagnostic::{Code, Diagnostics, nearest};
 #[cfg(feature = "schema")]
 use crate::base::yaml::{MappingOrList, OneOrList};
 use crate::base::yaml::{NodeRef, YamlDocument, mapping_or_list, one_or_list};
-use crate::docker::compose;
+use crate::docker::compose::{self, StackOutline};
 use crate::run::report::finding::FindingKind;
 use crate::run::scenario::{MachinesFile, NODE_COUNT_MAX};
 use crate::shell::absolute;
-use crate::state::context::SharedPaths;
+#[cfg(feature = "schema")]
+use crate::state::context::WorkloadsSchema;
+use crate::state::context::{SharedPaths, Workloads};
 use crate::state::engine::EngineRelease;
 use crate::tools::project::lint::reported_kinds;
 
@@ -31,6 +33,11 @@ pub struct ProjectFacts {
     /// The folders that all nodes mount from one server. A task that moves finds its data in them.
     #[cfg_attr(feature = "schema", schemars(with = "OneOrList<String>"))]
     pub(super) shared_paths: SharedPaths,
+    /// What the programs of services keep, by service: `api: keeps-nothing`, `db: keeps-data`,
+    /// `beat: [keeps-nothing, never-twice]`. That decides which fixes may restart a service or give
+    /// it a second task.
+    #[cfg_attr(feature = "schema", schemars(with = "WorkloadsSchema"))]
+    pub(super) workloads: Workloads,
     /// The version of Docker on the nodes that state none. `28` means 28.2.2, which is the default,
     /// and `29` means 29.7.2.
     #[serde(deserialize_with = "read_engine")]
@@ -281,6 +288,37 @@ impl StackProject {
             .filter(|name| !used.contains(*name))
             .map(String::as_str)
             .collect()
+    }
+
+    /// Returns a sentence for each entry of the owner's `workloads` that names no service. If the
+    /// project has only some of the owner's stacks, only a name that looks misspelled gets one.
+    pub fn workload_warnings(&self, has_all_stacks: bool) -> Vec<String> {
+        let Some(facts) = &self.facts else {
+            return Vec::new();
+        };
+
+        let services = self.service_names();
+        let is_misspelled = |name| nearest(name, services.iter().map(String::as_str)).is_some();
+        let names = facts.workloads.names();
+        names
+            .filter(|name| services.iter().all(|it| it != name))
+            .filter(|&name| has_all_stacks || is_misspelled(name))
+            .map(|name| Workloads::unmatched_warning(name, &services))
+            .collect()
+    }
+
+    /// Returns the names that the services have in the stack files, and those in the swarm.
+    pub(super) fn service_names(&self) -> Vec<String> {
+        let mut names = Vec::new();
+        for stack in self.all_stacks() {
+            for text in stack.files.iter().filter_map(|path| self.files.get(path)) {
+                for name in StackOutline::parse(text).service_names() {
+                    names.push(name.to_owned());
+                    names.push(compose::scoped(&stack.stack, name));
+                }
+            }
+        }
+        names
     }
 
     /// Notes a stack file in a folder whose stacks are stated. Reports name it if no stack has it.

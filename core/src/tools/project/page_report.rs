@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 
 use serde::Serialize;
 
+use super::ProjectFacts;
 use super::{ProjectFile, StackProject, is_stack_file};
 use crate::base::collections::{BTreeMap, FlatMap, StableSort as _};
 use crate::docker::compose::{self, Purpose};
@@ -101,6 +102,10 @@ impl StackProject {
         let stack_files = std::iter::once(first).chain(overrides).cloned().collect();
 
         let mut project = Self::new(WORKING_DIRECTORY, &[]);
+        if let Some((path, text)) = others.iter().find(|it| it.0 == ProjectFacts::FILE_NAME) {
+            let facts = ProjectFacts::parse(text).map_err(|why| format!("{path}: {why}"))?;
+            project.set_facts(facts);
+        }
         project.add_stack(Some(name), stack_files);
         // The playground does not ask what the stack is called in the real swarm.
         project.guessed_names.insert(name.to_owned());
@@ -163,7 +168,8 @@ impl CheckedInput {
     }
 
     /// Deploys a stack to the cluster that `swarmlab check FILE` generates. The first file is a
-    /// stack file. Further stack files override it, and the other files are those that it names.
+    /// stack file. Further stack files override it. The other files are those that it names, and
+    /// `.swarmlab.yaml`.
     pub fn of_stack(name: &str, files: &[ProjectFile]) -> Result<Self, StackMistake> {
         let mut project = StackProject::of_texts(name, files)?;
         project.allow_made_up_variables();

@@ -20,14 +20,16 @@ use crate::state::context::GapKind;
 use crate::state::engine::WellKnownImage;
 use crate::state::message::finding as message;
 use crate::state::model::{Service, ServiceMode, UpdateOrder};
+use crate::swarm::kept_data::FurtherTask;
 use crate::swarm::local_data::{has_local_data, may_have_local_data};
+use crate::swarm::restart_risk::with_conditions;
 use crate::swarm::{Entrance, Swarm};
 use crate::tools::plan::{self, DeploymentPlan};
 use crate::tools::rehearse::{
-    SettledCluster, depends_on, dropped_ports, is_one_off, may_be_one_off, may_run_twice, replicas,
-    spec_findings,
+    SettledCluster, depends_on, dropped_ports, further_replica, is_one_off, may_be_one_off,
+    may_run_twice, replicas, spec_findings,
 };
-use crate::tools::remedy::{may_get_replica, volume_owner};
+use crate::tools::remedy::volume_owner;
 use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
 
 /// The kinds of findings that are about the cluster itself. They are dropped if the cluster was
@@ -296,7 +298,8 @@ impl<'p> StackReview<'p> {
             line: finding.place.as_ref().and_then(|it| it.line),
             is_obvious: single_node_service
                 .is_some_and(|it| self.follows_from_one_node(finding, it)),
-            may_scale: single_node_service.is_some_and(|it| self.may_scale(it)),
+            second_replica: single_node_service
+                .map_or(FurtherTask::RuledOut, |it| self.second_replica(it)),
             ..FindingReview::default()
         }));
     }
@@ -313,9 +316,12 @@ impl<'p> StackReview<'p> {
     }
 
     /// Whether a service could have another replica on another node.
-    fn may_scale(&self, service: &Service) -> bool {
+    fn second_replica(&self, service: &Service) -> FurtherTask {
         let swarm = self.simulation.swarm();
-        may_get_replica(service) && swarm.eligible_nodes(service).nth(1).is_some()
+        match swarm.eligible_nodes(service).nth(1) {
+            Some(_) => further_replica(&swarm.kernel, service),
+            None => FurtherTask::RuledOut,
+        }
     }
 
     /// Shows a relative path of a mount as it is written. Docker has resolved it against the folder
@@ -479,7 +485,7 @@ impl<'p> StackReview<'p> {
     fn follows_from_one_node(&self, finding: &RatedFinding, service: &Service) -> bool {
         match finding.kind {
             FindingKind::OneTask | FindingKind::Loss => true,
-            FindingKind::UpdateGap => !may_run_twice(service),
+            FindingKind::UpdateGap => !may_run_twice(&self.simulation.swarm().kernel, service),
             FindingKind::Outage => {
                 !self.is_of_deployment
                     || finding.lasting_ns == 0
@@ -639,7 +645,19 @@ fn adapt_remedy(finding: &mut RatedFinding, swarm: &Swarm, service: &Service) {
         // For a possible one-off task, replace the usual advice of a forced update, which would run
         // the task again.
         FindingKind::RestartsUsedUp if may_be_one_off(service) => {
-            finding.remedy = Some(message::restart_always());
+            let risks = swarm.restart_risks(service);
+            let advice = with_conditions(message::restart_always(), &risks, service.name());
+            finding.remedy = Some(advice);
+        }
+        // The advice for these changes the spec of the tasks, so following it replaces them.
+        FindingKind::NeverRestarts
+        | FindingKind::EndsIfUnhealthy
+        | FindingKind::EndsWithEngine
+        | FindingKind::NoRestartWindow
+        | FindingKind::LateHealthCheck => {
+            let risks = swarm.restart_risks(service);
+            let advice = finding.kind.remedy();
+            finding.remedy = advice.map(|it| with_conditions(it, &risks, service.name()));
         }
         _ => {}
     }

@@ -1,14 +1,20 @@
 //! What the rules about specs ask of the data of a service, and whether the nodes share its mount.
 
-use super::is_stateful;
-use crate::state::context::{SharedPaths, is_within};
-use crate::state::engine::{WellKnownImage, tag_version};
+use crate::state::context::{Context, SharedPaths};
+use crate::state::engine::WellKnownImage;
 use crate::state::model::{Mount, Service};
 use crate::swarm::container_data::{DataKind, DataPlace, container_data};
+use crate::swarm::kept_data::{
+    KeptData, has_replaceable_tasks, is_for_data, is_named_as_store, is_side_folder, stated_data,
+};
 use crate::swarm::local_data::{host_path, is_local_volume, is_written_storage};
 
 /// The well-known images of which several containers may share their data.
 const SHARING_IMAGES: [&str; 2] = ["registry", "wordpress"];
+/// The folders in which two tasks of an application may well write their files side by side.
+const PLAIN_FILE_FOLDERS: [&str; 8] = [
+    "assets", "files", "html", "media", "public", "static", "uploads", "www",
+];
 /// Words in the path of a host which suggest that all nodes mount it from one server.
 const SHARED_PATH_WORDS: [&str; 8] = [
     "ceph", "efs", "gluster", "mnt", "nas", "nfs", "share", "storage",
@@ -74,10 +80,29 @@ pub(super) fn data_mount(service: &Service) -> Option<&Mount> {
     })
 }
 
-/// Whether a service keeps data that only one process may have open, as far as its spec shows.
-pub(crate) fn is_database(service: &Service) -> bool {
-    let image = WellKnownImage::of(service.spec.task.container.origin());
-    data_mount(service).is_some() || image.is_none() && is_stateful(service)
+/// Whether a service may keep data that only one process may have open. An unknown program does,
+/// unless its mounts or the way it is deployed suggest plain files.
+pub(crate) fn needs_single_writer(context: &Context, service: &Service) -> bool {
+    if let Some(stated) = stated_data(context, service) {
+        return stated == KeptData::Data;
+    }
+
+    let container = &service.spec.task.container;
+    if data_mount(service).is_some() {
+        return true;
+    }
+    if WellKnownImage::of(container.origin()).is_some() {
+        return false;
+    }
+
+    let may_hold_database = |mount: &Mount| {
+        let mut folders = mount.target.split('/');
+        let holds_plain_files = folders.any(|folder| PLAIN_FILE_FOLDERS.contains(&folder));
+        is_for_data(mount, container) && !is_side_folder(mount) && !holds_plain_files
+    };
+    is_named_as_store(service)
+        || !has_replaceable_tasks(context, service)
+            && container.mounts.iter().any(may_hold_database)
 }
 
 /// Finds a well-known database whose data is lost with each task.
@@ -88,21 +113,4 @@ pub(crate) fn unsaved_data(service: &Service) -> Option<UnsavedData<'_>> {
         DataPlace::Task { path, is_certain } => Some(UnsavedData { path, is_certain }),
         DataPlace::Mount(_) => None,
     }
-}
-
-/// Whether the tag of a database hides its version, and an older one would keep its data in an
-/// anonymous volume below the mount.
-pub(crate) fn mount_fits_only_new_versions(service: &Service) -> bool {
-    let container = &service.spec.task.container;
-    let Some(old_path) =
-        WellKnownImage::of(container.origin()).and_then(WellKnownImage::earlier_data_path)
-    else {
-        return false;
-    };
-    let Some(mount) = database_mount(service) else {
-        return false;
-    };
-
-    let is_above = is_within(old_path, &mount.target) && !is_within(&mount.target, old_path);
-    is_above && tag_version(container.origin()).is_none()
 }

@@ -21,15 +21,13 @@ mod unplaced;
 pub(crate) use clients::{
     ClientProfile, TestableEntrances, complete_entrances, open_entrances, proxy_wait_ns,
 };
-pub(crate) use data::{
-    database_mount, is_database, mount_fits_only_new_versions, seems_shared, unsaved_data,
-};
+pub(crate) use data::{database_mount, needs_single_writer, seems_shared, unsaved_data};
 pub(crate) use domains::{
     FailureDomain, is_zone_key, live_nodes, matches_name_or_label, nodes_named, zone_keys,
 };
 pub(crate) use loss::{Majority, NodeLossOutcome, lose};
 pub(crate) use operator::{ConvergenceRule, NodeTurn, PATIENCE_NS, SwarmOperator, next_second};
-pub(crate) use purpose::{is_one_off, is_routed, is_stateful, may_be_one_off, may_run_twice};
+pub(crate) use purpose::{further_replica, is_one_off, is_routed, may_be_one_off, may_run_twice};
 pub use risk::{Risk, RiskKind};
 pub(crate) use routes::{
     UnservedRoute, dead_route_findings, dead_routes, is_self_contained, running_traefiks, unserved,

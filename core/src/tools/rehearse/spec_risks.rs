@@ -15,6 +15,7 @@ use crate::state::model::{
     Availability, Mount, MountType, Node, NodeState, PublishMode, RestartCondition, Service,
     ServiceMode, UpdateOrder,
 };
+use crate::swarm::kept_data::{KeptData, stated_data};
 use crate::swarm::local_data::{host_path, is_local_volume};
 use crate::swarm::may_overlap_successor;
 
@@ -98,6 +99,7 @@ fn add_storage_risks(
 
     let name = service.name();
     let movable_task_count = match service.spec.mode {
+        _ if stated_data(context, service) == Some(KeptData::Nothing) => 0,
         ServiceMode::Replicated { replicas } => replicas,
         ServiceMode::ReplicatedJob {
             total_completions, ..

@@ -20,6 +20,7 @@ use crate::state::model::{
     Mount, Node, NodeRole, RestartCondition, Service, ServiceMode, ServiceSpec, UpdateOrder,
 };
 use crate::state::registry::{declared_image, image_mistakes, lacked_program, uses_well_known};
+use crate::swarm::kept_data::{KeptData, kept_data};
 use crate::swarm::local_data::host_path;
 use crate::swarm::{Entrance, Swarm};
 
@@ -80,12 +81,14 @@ fn service_findings(
 
     let mut findings = Vec::new();
     findings.extend(shared_data(swarm, service, databases));
-    findings.extend(host_data(swarm, service));
-    findings.extend(no_volume(service));
+    if kept_data(context, service) != KeptData::Nothing {
+        findings.extend(host_data(swarm, service));
+        findings.extend(no_volume(service));
+    }
     findings.extend(no_node(swarm, service));
     findings.extend(ends_if_unhealthy(service));
     findings.extend(proxy_on_worker(swarm, service));
-    findings.extend(update_gap(service, entrances));
+    findings.extend(update_gap(context, service, entrances));
     for mut risk in spec_risks(context, service) {
         risk.hide_values(&context.mask);
         findings.push(risk.finding(service.name()));
@@ -246,7 +249,11 @@ fn no_restart_window(service: &Service) -> Option<SwarmFinding> {
 
 /// Finds a single replica that gets requests from outside, and is stopped before its replacement
 /// starts.
-fn update_gap(service: &Service, entrances: &[Entrance]) -> Option<SwarmFinding> {
+fn update_gap(
+    context: &Context,
+    service: &Service,
+    entrances: &[Entrance],
+) -> Option<SwarmFinding> {
     let stops_first = service.spec.update.unwrap_or_default().order == UpdateOrder::StopFirst;
     if replicas(service) != Some(1) || !stops_first {
         return None;
@@ -258,7 +265,7 @@ fn update_gap(service: &Service, entrances: &[Entrance]) -> Option<SwarmFinding>
             .iter()
             .any(|entrance| entrance.service == name || entrance.upstream.as_deref() == Some(name));
     gets_requests.then(|| SwarmFinding {
-        remedy: may_run_twice(service).then(message::start_first),
+        remedy: may_run_twice(context, service).then(message::start_first),
         ..SwarmFinding::new(FindingKind::UpdateGap, name, message::update_gap(name))
     })
 }

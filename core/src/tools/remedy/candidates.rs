@@ -1,6 +1,5 @@
 //! Lists the changes that may remove a finding, by the kind of the finding and its cause.
 
-use super::database_signs::has_database_image;
 use super::pin::pin;
 use super::{RemedyChange, TrialCluster, repairs};
 use crate::base::collections::StableSort as _;
@@ -16,10 +15,11 @@ use crate::state::model::{
     FailureAction, Node, NodeRole, RestartCondition, Service, SpecEdit, SpecRepair, UpdateOrder,
 };
 use crate::swarm::ServiceStatus;
-use crate::swarm::local_data::{has_local_data, may_have_local_data};
+use crate::swarm::kept_data::FurtherTask;
+use crate::swarm::local_data::has_local_data;
 use crate::tools::rehearse::{
-    database_mount, late_check_ns, matches_name_or_label, may_be_one_off, may_run_twice, replicas,
-    zone_keys,
+    database_mount, further_replica, late_check_ns, matches_name_or_label, may_be_one_off,
+    may_run_twice, replicas, zone_keys,
 };
 
 /// The most services, and the most kinds of new workers, for which changes are tried against one
@@ -493,7 +493,7 @@ impl TrialCluster<'_> {
     fn more_replicas(&self, service: &Service) -> Vec<SpecEdit> {
         let mut edits = Vec::new();
         if let Some(count) = replicas(service)
-            && may_get_replica(service)
+            && further_replica(&self.swarm().kernel, service) == FurtherTask::Harmless
         {
             edits.push(SpecEdit::Replicas(count + 1, None));
             for limit in self.per_node_limits(service, count + 1) {
@@ -506,7 +506,8 @@ impl TrialCluster<'_> {
     /// Returns the changes that may keep a task available during an update.
     fn smooth_updates(&self, service: &Service) -> EditAlternatives {
         let update = service.spec.update.unwrap_or_default();
-        let can_start_first = update.order == UpdateOrder::StopFirst && may_run_twice(service);
+        let can_start_first =
+            update.order == UpdateOrder::StopFirst && may_run_twice(&self.swarm().kernel, service);
 
         let mut alternatives = Vec::new();
         if replicas(service) != Some(1) && update.parallelism != 1 {
@@ -567,13 +568,6 @@ impl TrialCluster<'_> {
         let status = ServiceStatus::of(self.swarm(), service);
         status.started() < status.wanted.max(1)
     }
-}
-
-/// Whether a service can take one more replica for good. One with data cannot.
-pub(crate) fn may_get_replica(service: &Service) -> bool {
-    may_run_twice(service)
-        && !may_have_local_data(&service.spec.task)
-        && !has_database_image(service)
 }
 
 fn stop_first(service: &Service) -> Option<SpecEdit> {

@@ -7,10 +7,10 @@ use crate::run::report::finding::Advice;
 use crate::run::scenario::{ParsedScenario, ScenarioEdit};
 use crate::shell::quoted;
 use crate::state::message::listed;
-use crate::state::model::{SpecEdit, UpdateOrder};
+use crate::state::model::{Mount, SpecEdit, UpdateOrder};
 use crate::swarm::Swarm;
 use crate::swarm::local_data::{has_local_data, host_path};
-use crate::tools::rehearse::{is_stateful, replicas};
+use crate::tools::rehearse::replicas;
 
 /// A change to a service, the nodes or a client that is tested as a fix for a finding.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -69,7 +69,7 @@ impl RemedyChange {
         }
     }
 
-    fn moves_tasks(&self) -> bool {
+    pub(super) fn moves_tasks(&self) -> bool {
         matches!(self, Self::Spec(_, edits) if edits.iter().any(SpecEdit::is_of_placement))
     }
 
@@ -355,15 +355,21 @@ fn shared_volume_assumption(swarm: &Swarm, service: &str) -> Option<String> {
     })
 }
 
-/// Returns a note that a database must not be pinned beside another service with its image, which
-/// may be a member of the same cluster.
+/// Returns a note that a service must not be pinned beside another one with its image and a volume
+/// of its own at the same path. That may be a member of the same cluster.
 fn cluster_member_assumption(swarm: &Swarm, name: &str) -> Option<String> {
     let store = &swarm.kernel.store;
-    let service = store.service_by_name(name).filter(|it| is_stateful(it))?;
-    let image = service.spec.task.container.origin();
-    let mut others = store.services().filter(|other| other.id != service.id);
-    others
-        .any(|other| other.spec.task.container.origin() == image)
+    let container = &store.service_by_name(name)?.spec.task.container;
+    let is_counterpart = |other: &Mount| {
+        let mut mounts = container.mounts.iter();
+        mounts.any(|mount| mount.target == other.target && mount.source != other.source)
+    };
+
+    let mut containers = store.services().map(|it| &it.spec.task.container);
+    containers
+        .any(|other| {
+            other.origin() == container.origin() && other.mounts.iter().any(is_counterpart)
+        })
         .then(|| format!("{name} does not share its node with a copy of its data, so look first"))
 }
 

@@ -1,8 +1,8 @@
 //! Chooses and tests the remedies of all commands.
 //!
 //! `candidates` maps a finding and its cause to the changes that may remove it, and `safety` rules
-//! out those that endanger data. `restart` says what a new task may lack, and `database_signs`
-//! which unknown images may keep data. `change` applies and describes a change, and `pin` and
+//! out those that endanger data. `restart` says what is known about the nodes on which a new
+//! task may start. `change` applies and describes a change, and `pin` and
 //! `repairs` build the fixes for plain mistakes. `trial` tests the candidates in turn: `probe`
 //! updates the changed service and drains its nodes, and then the user's command is repeated.
 //! `together` turns the changes that a check has tested at once into one fix for each service, and
@@ -11,7 +11,6 @@
 
 mod candidates;
 mod change;
-mod database_signs;
 mod joint_edits;
 mod pin;
 mod probe;
@@ -22,13 +21,12 @@ mod safety;
 mod together;
 mod trial;
 
-pub(crate) use candidates::{RemedyNeed, may_get_replica};
+pub(crate) use candidates::RemedyNeed;
 pub(crate) use change::RemedyChange;
-pub(crate) use database_signs::has_database_image;
 pub(crate) use joint_edits::{flow_entries, joined_edits};
 pub(crate) use pin::volume_owner;
 pub(crate) use proposal::{ProposedFix, updates_and_drains};
-pub(crate) use restart::{NodeKnowledge, RestartRisk, may_have_data_on_node, risk_of_waiting};
+pub(crate) use restart::{NodeKnowledge, risk_of_waiting};
 pub(crate) use together::ChosenChange;
 pub(crate) use trial::{
     ProbedChange, RemedyInput, ScenarioInput, TrialCluster, TrialFailure, Trials,

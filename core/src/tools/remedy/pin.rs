@@ -7,8 +7,9 @@ use crate::docker::compose;
 use crate::state::constraint::Constraint;
 use crate::state::model::{Mount, Node, Service};
 use crate::swarm::Swarm;
+use crate::swarm::kept_data::{image_keeps_data, is_side_folder};
 use crate::swarm::local_data::{is_local_data, is_local_volume};
-use crate::tools::rehearse::{database_mount, is_stateful, may_lack_manager, replicas};
+use crate::tools::rehearse::{database_mount, may_lack_manager, replicas};
 
 /// Returns a change that pins a single replica to its node. That is its node in `before`, the swarm
 /// before a deployment, if it runs there.
@@ -92,12 +93,20 @@ fn shares_database(swarm: &Swarm, service: &Service) -> bool {
 }
 
 /// Whether a service comes first among those that mount a volume or a path: writers before readers,
-/// and databases before other programs.
+/// databases before other programs, and a backup last.
 fn is_main_user(swarm: &Swarm, service: &Service, mount: &Mount) -> bool {
     let ranks = swarm.kernel.store.services().filter_map(|user| {
         let used = mounts(user).find(|it| it.source == mount.source)?;
         let is_single = replicas(user) == Some(1);
-        Some((used.read_only, !is_stateful(user), !is_single, user.name()))
+        let is_backup = is_side_folder(used) || user.name().contains("backup");
+        let is_store = image_keeps_data(&user.spec.task.container);
+        Some((
+            used.read_only,
+            is_backup,
+            !is_store,
+            !is_single,
+            user.name(),
+        ))
     });
     ranks.min().is_some_and(|(.., name)| name == service.name())
 }

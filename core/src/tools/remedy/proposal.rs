@@ -1,12 +1,12 @@
 //! The changes that may remove a finding, for a command that tests them by editing the stack files
 //! themselves.
 
-use super::database_signs::may_be_unsaved_database;
 use super::probe::ServiceProbe;
-use super::{RemedyChange, RemedyNeed, RestartRisk, TrialCluster};
+use super::{RemedyChange, RemedyNeed, TrialCluster};
 use crate::run::report::finding::{Advice, RatedFinding};
 use crate::run::simulation::Simulation;
 use crate::state::model::{SpecEdit, SpecRepair};
+use crate::swarm::restart_risk::RestartRisk;
 
 /// A change of stack files that has not been tested yet.
 pub(crate) struct ProposedFix {
@@ -15,14 +15,6 @@ pub(crate) struct ProposedFix {
     pub(crate) stops_tasks: bool,
     pub(crate) edits_mount: bool,
     pub(crate) restart_risks: Vec<RestartRisk>,
-}
-
-impl ProposedFix {
-    /// Notes a further way in which the fix may harm its service by stopping a task.
-    pub(crate) fn add_risk(&mut self, risk: RestartRisk, service: &str) {
-        self.advice.costs.push(risk.warning(service));
-        self.restart_risks.push(risk);
-    }
 }
 
 impl TrialCluster<'_> {
@@ -38,6 +30,9 @@ impl TrialCluster<'_> {
 
     fn proposal(&self, change: &RemedyChange) -> ProposedFix {
         let mut advice = self.describe(change);
+        if !self.risks_of_command(change).is_empty() {
+            advice.command = None;
+        }
         advice.edits = self.input.stack_edits(change, change);
 
         let service = change.service().unwrap_or_default();
@@ -55,20 +50,12 @@ impl TrialCluster<'_> {
             .spec_edits()
             .iter()
             .any(|(_, edit)| matches!(edit, SpecEdit::Repair(SpecRepair::Remount { .. })));
-        let mut fix = ProposedFix {
+        ProposedFix {
             advice,
             stops_tasks: self.stops_tasks(change),
             edits_mount,
-            restart_risks: self.restart_risks(change),
-        };
-
-        if fix.stops_tasks
-            && fix.restart_risks.is_empty()
-            && self.running(service).is_some_and(may_be_unsaved_database)
-        {
-            fix.add_risk(RestartRisk::PossibleDatabase, service);
+            restart_risks: self.risks_of_deploying(change),
         }
-        fix
     }
 }
 

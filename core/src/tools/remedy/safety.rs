@@ -5,13 +5,16 @@
 
 use std::sync::Arc;
 
-use super::restart::{RestartRisk, has_paused_node, may_have_data_on_node, risk_of_losing};
+use super::restart::has_paused_node;
 use super::{RemedyChange, TrialCluster};
 use crate::base::collections::FlatSet;
+use crate::state::engine::WellKnownImage;
 use crate::state::model::{Service, ServiceSpec, SpecEdit, SpecRepair, TaskSpec};
-use crate::swarm::ServiceStatus;
+use crate::state::registry::lacked_program;
 use crate::swarm::local_data::{has_local_data, is_written_storage};
-use crate::tools::rehearse::replicas;
+use crate::swarm::restart_risk::{RestartRisk, needs_its_node, risk_of_losing};
+use crate::swarm::{ServiceStatus, Swarm};
+use crate::tools::rehearse::{replicas, restarting_services, unsaved_data};
 
 impl TrialCluster<'_> {
     /// Whether a change of placement or mounts can take a running task away from its data, or give
@@ -23,9 +26,9 @@ impl TrialCluster<'_> {
                     .iter()
                     .any(|edit| self.is_unsafe_edit(running, edit, change))
             }),
-            RemedyChange::ForcedUpdate(name) => {
-                self.running(name).is_some_and(|it| self.can_leave_data(it))
-            }
+            RemedyChange::ForcedUpdate(name) => self.running(name).is_some_and(|running| {
+                self.risk_of_losing(running).is_some() || self.risk_of_leaving(running).is_some()
+            }),
             RemedyChange::SpreadLabel { key, .. } => {
                 // The label must not open another node to a service that it pins.
                 self.swarm().kernel.store.services().any(|service| {
@@ -95,22 +98,57 @@ impl TrialCluster<'_> {
         removes_tasks || self.replaces_tasks(change) || self.excludes_nodes(change)
     }
 
-    /// Returns the ways in which a change may lose data by stopping tasks of its service.
-    pub(super) fn restart_risks(&self, change: &RemedyChange) -> Vec<RestartRisk> {
-        let Some(running) = change.service().and_then(|it| self.running(it)) else {
+    /// Returns the ways in which a change may lose data when it is deployed with a stack file.
+    pub(super) fn risks_of_deploying(&self, change: &RemedyChange) -> Vec<RestartRisk> {
+        if self.stops_tasks(change) {
+            self.risks_of_stopping(change)
+        } else {
+            Vec::new()
+        }
+    }
+
+    /// Returns the ways in which a change may lose data when its command is typed. The command for
+    /// a new placement has `--force`.
+    pub(super) fn risks_of_command(&self, change: &RemedyChange) -> Vec<RestartRisk> {
+        if change.moves_tasks() {
+            self.risks_of_stopping(change)
+        } else {
+            self.risks_of_deploying(change)
+        }
+    }
+
+    fn risks_of_stopping(&self, change: &RemedyChange) -> Vec<RestartRisk> {
+        let Some((running, changed)) = self.versions(change) else {
             return Vec::new();
         };
-        if !self.stops_tasks(change) {
+        // Without a volume, a database that cannot start has never had any data.
+        let has_no_volume = unsaved_data(running).is_some_and(|it| it.is_certain);
+        if has_no_volume && cannot_start(running) && !cannot_start(&changed) {
             return Vec::new();
         }
 
         let leaving = if self.excludes_nodes(change) {
-            may_have_data_on_node(running, &self.swarm().kernel.shared_paths)
-                .then_some(RestartRisk::Unpinned)
+            needs_its_node(&self.swarm().kernel, running).then_some(RestartRisk::Unpinned)
         } else {
             self.risk_of_leaving(running)
         };
-        risk_of_losing(running).into_iter().chain(leaving).collect()
+        let losing = self.risk_of_losing(running);
+        losing.into_iter().chain(leaving).collect()
+    }
+
+    /// Returns why a new task may lack what a task that runs now has in its container.
+    fn risk_of_losing(&self, running: &Service) -> Option<RestartRisk> {
+        let risk = risk_of_losing(&self.swarm().kernel, running)?;
+
+        // A task that finds no room in the simulation may have got a node before it was paused.
+        let swarm = self.running_swarm();
+        let mut tasks = swarm.kernel.store.tasks_of_service(running.id);
+        let has_started = tasks.any(|it| it.node_id.is_some()) || has_paused_node(swarm, running);
+
+        let restarts_anyway = risk == RestartRisk::UnknownData
+            && std::ptr::eq(swarm, self.swarm())
+            && restarting_services(self.settled).contains(&running.id);
+        (has_started && !restarts_anyway).then_some(risk)
     }
 
     /// Returns how many tasks of a service may run now. Those that find no room in the simulation
@@ -126,14 +164,18 @@ impl TrialCluster<'_> {
 
     /// Returns a service as it runs when the owner applies a fix.
     pub(super) fn running(&self, name: &str) -> Option<&Service> {
+        let store = &self.running_swarm().kernel.store;
+        store.service_by_name(name).map(|it| &**it)
+    }
+
+    fn running_swarm(&self) -> &Swarm {
         // A plan on an empty cluster does not know what runs, so the files may be deployed already.
         let has_services = self.before.kernel.store.services().next().is_some();
-        let swarm = if has_services {
+        if has_services {
             self.before
         } else {
             self.swarm()
-        };
-        swarm.kernel.store.service_by_name(name).map(|it| &**it)
+        }
     }
 
     /// Returns the service whose spec a change edits, as it runs and with the change.
@@ -161,6 +203,13 @@ impl TrialCluster<'_> {
             .flat_map(|other| written_sources(other))
             .any(|source| written_sources(service).any(|it| it == source))
     }
+}
+
+/// Whether a well-known image lacks a variable that it needs, or the program of its health check.
+fn cannot_start(service: &Service) -> bool {
+    let container = &service.spec.task.container;
+    let image = WellKnownImage::of(container.origin());
+    image.is_some_and(|it| it.lacking(container).is_some()) || lacked_program(container).is_some()
 }
 
 fn written_sources(service: &Service) -> impl Iterator<Item = &String> {

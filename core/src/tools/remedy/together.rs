@@ -3,10 +3,11 @@
 use std::mem::discriminant;
 
 use super::joint_edits::joined_stack_line;
-use super::{RemedyChange, RestartRisk, TrialCluster, joined_edits};
-use crate::base::collections::FlatSet;
+use super::{RemedyChange, TrialCluster, joined_edits};
+use crate::base::collections::{FlatSet, StableSort as _};
 use crate::run::report::finding::{Advice, PlannedFix, StackEdit};
 use crate::state::model::SpecEdit;
+use crate::swarm::restart_risk::RestartRisk;
 
 /// A change that has removed a finding.
 pub(crate) struct ChosenChange<'c> {
@@ -59,6 +60,8 @@ impl RemedyChange {
 #[derive(Default)]
 struct ChangeSet<'c> {
     changes: Vec<&'c RemedyChange>,
+    /// How each of the changes may lose data. One that may is kept apart from one that cannot.
+    risks: Vec<RestartRisk>,
     /// The advice for each of `changes`.
     advice: Vec<Advice>,
     finding_ids: Vec<String>,
@@ -67,9 +70,10 @@ struct ChangeSet<'c> {
 }
 
 impl ChangeSet<'_> {
-    fn takes(&self, change: &RemedyChange) -> bool {
+    fn takes(&self, change: &RemedyChange, risks: &[RestartRisk]) -> bool {
         let first = self.changes[0];
-        first == change || first.service().is_some() && first.service() == change.service()
+        let is_of_same_service = first.service().is_some() && first.service() == change.service();
+        first == change || is_of_same_service && self.risks == risks
     }
 
     /// Returns the sentences on the costs of all changes, and then those on their assumptions.
@@ -79,27 +83,35 @@ impl ChangeSet<'_> {
         costs.chain(assumptions).collect()
     }
 
-    /// Drops the warning that a new task may leave its data, if one of the changes pins it.
-    fn drop_risk_that_pin_ends(&mut self) {
-        for change in &self.changes {
-            if let RemedyChange::Pin { service, .. } = change {
-                let warning = RestartRisk::Unpinned.warning(service);
-                for advice in &mut self.advice {
-                    advice.costs.retain(|cost| *cost != warning);
-                }
-            }
-        }
-    }
-
     fn is_like(&self, other: &Self) -> bool {
         let mut pairs = self.changes.iter().zip(&other.changes);
-        self.changes.len() == other.changes.len() && pairs.all(|(one, other)| one.is_like(other))
+        self.changes.len() == other.changes.len()
+            && self.risks == other.risks
+            && pairs.all(|(one, other)| one.is_like(other))
+    }
+
+    /// Describes the changes as one. A pin comes first in the command, since a task that restarts
+    /// before it may leave its data.
+    fn joined(&self) -> Advice {
+        let mut parts = self.advice.clone();
+        parts.order_by_key(|part| part.preparation.is_none());
+        Advice {
+            command: joined_advice(&parts).command,
+            ..joined_advice(&self.advice)
+        }
     }
 }
 
 impl TrialCluster<'_> {
     /// Returns a fix for each changed service and for each other change, in the order of `chosen`.
+    /// The changes of a service that may lose its data are a fix of their own.
     pub(crate) fn planned_fixes(&self, chosen: Vec<ChosenChange<'_>>) -> Vec<PlannedFix> {
+        let pinned: Vec<&str> = chosen
+            .iter()
+            .filter(|it| matches!(it.change, RemedyChange::Pin { .. }))
+            .filter_map(|it| it.change.service())
+            .collect();
+
         let mut sets: Vec<ChangeSet<'_>> = Vec::new();
         for ChosenChange {
             finding_id,
@@ -107,23 +119,38 @@ impl TrialCluster<'_> {
             mut advice,
         } in chosen
         {
-            let index = sets.iter().position(|set| set.takes(change));
+            // The pin of a service is a part of the same fix, and keeps its new task in place.
+            let risks_alone = self.risks_of_command(change);
+            let mut risks = risks_alone.clone();
+            if change.service().is_some_and(|it| pinned.contains(&it)) {
+                risks.retain(|it| !matches!(it, RestartRisk::Unpinned | RestartRisk::DoubtfulPin));
+            }
+
+            let index = sets.iter().position(|set| set.takes(change, &risks));
             let index = index.unwrap_or_else(|| {
-                sets.push(ChangeSet::default());
+                sets.push(ChangeSet {
+                    risks,
+                    ..ChangeSet::default()
+                });
                 sets.len() - 1
             });
 
             let set = &mut sets[index];
-            self.add_instructions(&mut advice, change);
             if !set.changes.contains(&change) {
+                let mut part = advice.clone();
+                self.add_instructions(&mut part, change, &set.risks);
+                if !set.changes.is_empty() {
+                    // The first change of a fix has the conditions for all.
+                    part.what.clone_from(&advice.what);
+                }
                 set.changes.push(change);
-                set.advice.push(advice.clone());
+                set.advice.push(part);
             }
+
+            self.add_instructions(&mut advice, change, &risks_alone);
             set.finding_ids.push(finding_id.to_owned());
             set.advice_by_finding.push(advice);
         }
-
-        sets.iter_mut().for_each(ChangeSet::drop_risk_that_pin_ends);
 
         let mut fixes = Vec::new();
         for (index, set) in sets.iter().enumerate() {
@@ -131,7 +158,7 @@ impl TrialCluster<'_> {
                 service: set.changes[0].service().map(str::to_owned),
                 answers: set.finding_ids.clone(),
                 also_removes: Vec::new(),
-                change: joined_advice(&set.advice),
+                change: set.joined(),
                 changes_by_answer: set.advice_by_finding.clone(),
                 caveats: set.caveats(),
                 group: sets.iter().position(|it| it.is_like(set)).unwrap_or(index),

@@ -12,8 +12,10 @@ use crate::run::report::finding::{
 use crate::run::report::verdict::{CertaintyKind, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
+use crate::state::message::finding::hint;
 use crate::state::model::{PublishMode, Service};
 use crate::swarm::Swarm;
+use crate::swarm::restart_risk::{RestartRisk, with_conditions};
 
 /// The input of a command, to which remedies are applied. The default methods suit a scenario file.
 pub(crate) trait RemedyInput: Sync {
@@ -117,11 +119,6 @@ impl TrialCluster<'_> {
     /// Describes a change, with the costs that are known before it is tested.
     pub(super) fn describe(&self, change: &RemedyChange) -> Advice {
         let mut advice = change.masked(self.swarm()).advice(self.swarm());
-        if let Some(service) = change.service() {
-            for risk in self.restart_risks(change) {
-                advice.costs.push(risk.warning(service));
-            }
-        }
         advice.guessed_stack = change.service().and_then(|it| self.input.guessed_stack(it));
         advice
     }
@@ -133,7 +130,7 @@ impl TrialCluster<'_> {
         for change in self.candidates(need) {
             match self.try_change(need.finding, &change, &mut *rerun) {
                 Ok(mut advice) => {
-                    self.add_instructions(&mut advice, &change);
+                    self.add_instructions(&mut advice, &change, &self.risks_of_command(&change));
                     trials.found = Some((change, advice));
                     break;
                 }
@@ -218,13 +215,29 @@ impl TrialCluster<'_> {
         Ok(advice)
     }
 
-    /// Adds the edits of stack files and the values of `--set` that make a change to its advice.
-    pub(crate) fn add_instructions(&self, advice: &mut Advice, change: &RemedyChange) {
+    /// Adds the edits of stack files and the values of `--set` that make a change to its advice. A
+    /// change with `risks` gets their conditions instead of anything to paste into a real swarm.
+    pub(super) fn add_instructions(
+        &self,
+        advice: &mut Advice,
+        change: &RemedyChange,
+        risks: &[RestartRisk],
+    ) {
         let shown = change.masked(self.swarm());
-        advice.edits = self.input.stack_edits(change, &shown);
         if self.input.takes_settings() {
             advice.settings = shown.settings();
         }
+        if risks.is_empty() {
+            advice.edits = self.input.stack_edits(change, &shown);
+            return;
+        }
+
+        let service = change.service().unwrap_or_default();
+        advice.may_lose_data = true;
+        advice.command = None;
+        advice.what = with_conditions(hint(&advice.what), risks, service).to_string();
+        let warnings = risks.iter().map(|risk| risk.warning(service));
+        advice.costs.splice(..0, warnings);
     }
 
     /// Updates the changed service and drains its nodes. Returns the side effects of the change, or

@@ -174,6 +174,7 @@ impl StackDeployer<'_> {
         for service in &config.services {
             services.push(self.convert_service(service, config)?);
             self.record_dependencies(service);
+            self.record_signs(service);
         }
 
         // The client keeps the services in Go maps, so it deploys them in a random order.
@@ -220,6 +221,17 @@ impl StackDeployer<'_> {
         let recorded: &[String] = dependencies.get(&name).map_or(&[], Vec::as_slice);
         if recorded != needed {
             Arc::make_mut(dependencies).insert(name, needed);
+        }
+    }
+
+    /// Keeps what the files show of a service's program, for the advice about it.
+    fn record_signs(&mut self, service: &ServiceConfig) {
+        let name = scoped(self.stack, &service.name);
+        let signs = service.signs();
+
+        let recorded = &mut self.swarm.kernel.stack_file_signs;
+        if recorded.get(&name).copied().unwrap_or_default() != signs {
+            Arc::make_mut(recorded).insert(name, signs);
         }
     }
 

@@ -19,8 +19,12 @@ pub struct Advice {
     /// The change in words.
     pub what: String,
     /// The command that makes the change, including any preparation. Absent if the change adds
-    /// nodes.
+    /// nodes, or if `may_lose_data` is set.
     pub command: Option<String>,
+    /// Whether the change restarts a service that may lose data by that. `what` then begins with
+    /// the condition under which it is safe, and the change has neither `command` nor `edits`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub may_lose_data: bool,
     /// The change as it is written under the service in a stack file.
     pub stack_line: Option<String>,
     /// What the change requires, and what it makes worse.

@@ -39,6 +39,7 @@ use super::document::FileLocation;
 use crate::base::time::SimTime;
 use crate::run::cause::{CauseChain, SWARM};
 use crate::state::message::Message;
+use crate::swarm::kept_data::FurtherTask;
 
 /// What a finding is about, under the name that the user has given it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -337,6 +338,12 @@ impl RatedFinding {
     /// See [`FindingReview::change`].
     pub(super) fn tested_fix(&self) -> Option<&Advice> {
         self.review.as_ref()?.change.as_ref()
+    }
+
+    /// See [`FindingReview::second_replica`].
+    pub(crate) fn second_replica(&self) -> FurtherTask {
+        let review = self.review.as_ref();
+        review.map_or(FurtherTask::RuledOut, |it| it.second_replica)
     }
 
     /// See [`FindingReview::odds`].

@@ -12,6 +12,7 @@ use crate::run::simulation::Simulation;
 use crate::state::message::{Message, cause, check, cluster, finding as message};
 use crate::state::model::{Service, UpdateOrder};
 use crate::swarm::container_data::{container_data, leaves_data_behind};
+use crate::swarm::kept_data::FurtherTask;
 use crate::swarm::{Degradation, DegradedPeriod, ServiceHistory, Swarm};
 
 /// Returns all that has gone wrong in a run so far, and all that is wrong now and will not end by
@@ -439,7 +440,11 @@ pub(crate) fn outage_remedy(swarm: &Swarm, service: &Service) -> Option<Message>
         // pending.
         node.is_some().then(check::allow_more_nodes)
     } else {
-        Some(check::spread_replicas())
+        match FurtherTask::as_replica(&swarm.kernel, service) {
+            FurtherTask::Harmless => Some(check::spread_replicas()),
+            FurtherTask::Unknown => Some(message::ask_what_is_kept(service.name())),
+            FurtherTask::RuledOut => None,
+        }
     }
 }
 

@@ -5,6 +5,7 @@ use serde::Serialize;
 
 use super::Advice;
 use crate::run::report::certainty::Odds;
+use crate::swarm::kept_data::FurtherTask;
 
 /// Details that help to act on a finding: its place in the stack files, whether it is obvious,
 /// intended or old, how often it occurs, and the fixes that were tested.
@@ -31,10 +32,9 @@ pub(crate) struct FindingReview {
     pub(crate) unset_variables: Vec<String>,
     /// Whether the finding existed before the deployment.
     pub(crate) is_old: bool,
-    /// Whether the service has one replica, and nothing in its spec rules out a second one on
-    /// another node.
+    /// Whether a service on a single node could have a second replica on another one.
     #[serde(skip)]
-    pub(crate) may_scale: bool,
+    pub(crate) second_replica: FurtherTask,
     /// How often the finding occurred in random runs, if it depends on ties and timing.
     pub(crate) odds: Option<Odds>,
     /// A change that was tested and removes the finding. Only the worst findings get one.

@@ -226,6 +226,9 @@ assumptions! {
     OlderEngine "older-engine",
         "the nodes run Docker 28; Docker 29 refuses the old API client of these proxies, which then have no routes",
         "Traefik from 2.11.31 or 3.6.1, or state your version with `--engine`";
+    UnknownData "unknown-data",
+        "these services keep nothing that a new task would miss; the script of `maintain` stops before it replaces one",
+        "`keeps-nothing` or `keeps-data` under `workloads`, in .swarmlab.yaml or in the scenario";
 }
 
 impl AssumptionKind {

@@ -10,6 +10,7 @@ use crate::run::cause::CauseChain;
 use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, code_of, text};
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding, untested};
 use crate::state::message::listed;
+use crate::swarm::kept_data::FurtherTask;
 
 /// The line limit of a short report, wrapped at `WIDTH`. To fit it, the report explains fewer
 /// findings, but at least one. Lines of code to copy do not count.
@@ -69,6 +70,7 @@ struct BriefDraft {
 /// The assumptions that even the short report spells out, because they mean that the simulated
 /// input may not be what the user thinks.
 const NEVER_FOLDED: &[AssumptionKind] = &[
+    AssumptionKind::UnknownData,
     AssumptionKind::NeverPlaced,
     AssumptionKind::ImageVersion,
     AssumptionKind::OlderEngine,
@@ -353,7 +355,7 @@ impl Verdict {
 
         let mut items = Vec::new();
         if let Some(text) = single_point_text(&failing) {
-            let item = ListItem::judged(Rating::Bad, text).with(scaling_hint(&failing));
+            let item = ListItem::judged(Rating::Bad, text).with(scaling_hints(&failing));
             items.push(item.with(self.entry_lines(&failing)));
         }
         if let Some(text) = single_point_text(&warnings) {
@@ -589,19 +591,33 @@ pub(crate) fn single_point_text(findings: &[&RatedFinding]) -> Option<String> {
     Some(sentences.join(" "))
 }
 
-/// Suggests a second replica for those services of `findings` whose specs allow one.
-pub(crate) fn scaling_hint(findings: &[&RatedFinding]) -> Option<String> {
-    let scalable = service_names(findings, |finding| {
-        finding.review.as_ref().is_some_and(|it| it.may_scale)
-    });
-    if scalable.is_empty() {
-        return None;
+/// Suggests a second replica for those services of `findings` that keep nothing, and asks about
+/// those of which that is unknown.
+pub(crate) fn scaling_hints(findings: &[&RatedFinding]) -> Vec<String> {
+    let services_where = |judgement: FurtherTask| {
+        service_names(findings, |finding| finding.second_replica() == judgement)
+    };
+    let mut lines = Vec::new();
+
+    let scalable = services_where(FurtherTask::Harmless);
+    if !scalable.is_empty() {
+        lines.push(untested(format_args!(
+            "set `replicas: 2` for {}, if two tasks may run at once",
+            named(&scalable)
+        )));
     }
 
-    Some(untested(format_args!(
-        "set `replicas: 2` for {}, if two tasks may run at once",
-        named(&scalable)
-    )))
+    let unknown = services_where(FurtherTask::Unknown);
+    if let [first, others @ ..] = &unknown[..] {
+        let verb = if others.is_empty() { "Does" } else { "Do" };
+        lines.push(format!(
+            "→ {verb} {} keep anything in memory or on disk? If not, state that in .swarmlab.yaml \
+             or in the scenario, as in `workloads: {{{first}: keeps-nothing}}`, and `check` tests \
+             two replicas. For a scheduler, state `never-twice`.",
+            named(&unknown)
+        ));
+    }
+    lines
 }
 
 /// Returns the services of the selected findings, sorted and without duplicates.

@@ -66,7 +66,7 @@ const NAMES: [&str; 15] = [
 ];
 
 /// The keys of the file below which a path can go on.
-const SECTIONS: [&str; 14] = [
+const SECTIONS: [&str; 15] = [
     "calls",
     "choices",
     "cluster",
@@ -81,6 +81,7 @@ const SECTIONS: [&str; 14] = [
     "timing",
     "traffic",
     "variants",
+    "workloads",
 ];
 
 /// The largest factor for traffic.

@@ -9,7 +9,7 @@ use crate::docker::cli::Invocation;
 use crate::docker::compose::{StackOutline, scoped};
 use crate::run::scenario::{Action, NODE_OF, NodeTerm, NodeTermKind, ParsedScenario};
 use crate::shell::{Call, Files, HostShells, Line, Shell};
-use crate::state::context::{AwaitedKind, AwaitedName};
+use crate::state::context::{AwaitedKind, AwaitedName, Workloads};
 use crate::state::model::{LABEL_NAMESPACE, TaskName};
 
 /// The services that a scenario has from the start, or that its commands create.
@@ -163,6 +163,38 @@ impl ParsedScenario {
     pub(crate) fn full_service_name(&self, name: &str) -> Option<String> {
         let services = DeclaredServices::from_scenario(self);
         Some(services.full_name(name).ok()??.to_owned())
+    }
+
+    /// Returns the names of the services that the scenario has or creates, and the short names of
+    /// those in stacks.
+    pub(crate) fn service_names(&self) -> Vec<String> {
+        let services = DeclaredServices::from_scenario(self);
+        let short_names = services.stack_services.into_iter().map(|it| it.short);
+        services.names.into_iter().chain(short_names).collect()
+    }
+
+    /// Returns a sentence for each entry of `workloads` that names no service. Call it once the
+    /// scenario has the files that its commands read.
+    #[doc(hidden)]
+    pub fn workload_warnings(&self) -> Vec<String> {
+        if self.workloads.is_empty() {
+            return Vec::new();
+        }
+
+        let mut services = self.service_names();
+        for variant in self.plain_variants() {
+            services.extend(variant.service_names());
+        }
+        // A cluster without services is the start of a session.
+        if services.is_empty() {
+            return Vec::new();
+        }
+
+        let names = self.workloads.names();
+        names
+            .filter(|name| services.iter().all(|it| it != name))
+            .map(|name| Workloads::unmatched_warning(name, &services))
+            .collect()
     }
 
     /// Turns `node-of:db.1` into `node-of:shop_db.1`.

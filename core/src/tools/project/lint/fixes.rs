@@ -14,12 +14,10 @@ use crate::run::report::finding::{Advice, FindingKind, RatedFinding, StackEdit};
 use crate::run::report::verdict::Verdict;
 use crate::run::simulation::Simulation;
 use crate::shell::absolute;
-use crate::state::message::listed;
+use crate::state::message::{Message, finding::hint, listed};
 use crate::state::model::Service;
-use crate::tools::rehearse::unsaved_data;
-use crate::tools::remedy::{
-    ProposedFix, RestartRisk, TrialCluster, risk_of_waiting, updates_and_drains,
-};
+use crate::swarm::restart_risk::{RestartRisk, with_conditions};
+use crate::tools::remedy::{ProposedFix, TrialCluster, risk_of_waiting, updates_and_drains};
 
 /// A change, and the mistake that it is meant to remove.
 #[derive(Clone, PartialEq)]
@@ -32,8 +30,11 @@ struct FixAttempt {
 struct FixCandidate {
     attempt: FixAttempt,
     /// Why it is not known to be safe. A patch is piped into git unread, so it leaves such a change
-    /// out. A single fix is shown with its costs and assumptions.
+    /// out. A single fix that only rests on a guess is shown with that assumption.
     patch_obstacle: Option<String>,
+    /// The change after the conditions under which it is safe, if it may lose data. It is then only
+    /// a hint, even by itself.
+    conditional_hint: Option<Message>,
 }
 
 /// What a batch has at most one attempt for.
@@ -94,7 +95,7 @@ pub(super) fn test_selected(
     };
     let fixed = original.fix_all(&|mistake| only.is_none_or(|it| it == mistake), options);
 
-    let obstacles = fixed.patch_obstacles();
+    let left_out = fixed.left_out_candidates();
     for finding in findings.iter_mut().filter(|it| it.fails) {
         let mistake = weakness(finding);
         let Some(review) = &mut finding.review else {
@@ -102,8 +103,12 @@ pub(super) fn test_selected(
         };
         if let Some(advice) = fixed.advice_against(&mistake) {
             review.change = Some(advice.clone());
-        } else if let Some((_, obstacle)) = obstacles.iter().find(|(it, _)| *it == mistake) {
-            review.patch_obstacle = Some(stack.lone.as_written(obstacle));
+        } else if let Some(candidate) = left_out.iter().find(|it| it.attempt.mistake == mistake) {
+            let obstacle = candidate.patch_obstacle.as_ref();
+            review.patch_obstacle = obstacle.map(|it| stack.lone.as_written(it));
+            if candidate.conditional_hint.is_some() {
+                finding.remedy.clone_from(&candidate.conditional_hint);
+            }
         }
     }
     changed_files(&stack.lone, &fixed.stack().lone)
@@ -219,15 +224,20 @@ impl<'s> StackVersion<'s> {
         exact.or(of_service).map(|fix| &fix.advice)
     }
 
-    /// Returns the remaining mistakes for which a patch leaves a change out, each with the reason.
-    fn patch_obstacles(&self) -> Vec<(Weakness, String)> {
-        if !self.is_for_patch || self.mistakes.is_empty() {
+    /// Returns the changes against the remaining mistakes that are not known to be safe.
+    fn left_out_candidates(&self) -> Vec<FixCandidate> {
+        if self.mistakes.is_empty() {
             return Vec::new();
         }
-        self.candidates(&|_| true)
-            .into_iter()
-            .filter_map(|it| Some((it.attempt.mistake, it.patch_obstacle?)))
-            .collect()
+
+        let mut candidates = self.candidates(&|_| true);
+        candidates.retain(|it| self.leaves_out(it));
+        candidates
+    }
+
+    fn leaves_out(&self, candidate: &FixCandidate) -> bool {
+        candidate.conditional_hint.is_some()
+            || self.is_for_patch && candidate.patch_obstacle.is_some()
     }
 
     /// Whether this version can be deployed over the files as they were given.
@@ -248,9 +258,7 @@ impl<'s> StackVersion<'s> {
         rejected: &[FixAttempt],
     ) -> Vec<FixAttempt> {
         let mut candidates = self.candidates(is_selected);
-        if self.is_for_patch {
-            candidates.retain(|it| it.patch_obstacle.is_none());
-        }
+        candidates.retain(|it| !self.leaves_out(it));
 
         let mut attempts: FlatMap<AttemptScope<'_>, FixAttempt> = FlatMap::new();
         for FixCandidate { attempt, .. } in &candidates {
@@ -308,11 +316,13 @@ impl<'s> StackVersion<'s> {
         mistake: Weakness,
         service: &Service,
     ) -> FixCandidate {
-        if fix.stops_tasks
-            && let Some(risk) = self.original_risk_of_waiting(service.name())
-        {
-            fix.add_risk(risk, service.name());
+        if fix.stops_tasks {
+            let waiting = self.original_risk_of_waiting(service.name());
+            fix.restart_risks.extend(waiting);
         }
+        let risks = &fix.restart_risks;
+        let conditional_hint = (!risks.is_empty())
+            .then(|| with_conditions(hint(&fix.advice.what), risks, service.name()));
 
         let subject = FixSubject {
             stack: &self.stack().lone,
@@ -323,9 +333,6 @@ impl<'s> StackVersion<'s> {
         };
         let guessed = subject.guessed_variables();
         let defaulted = subject.defaulted_variables();
-        // Without a volume, a database that exits has never had any data.
-        let has_never_run = mistake.kind == FindingKind::Exits
-            && unsaved_data(service).is_some_and(|it| it.is_certain);
 
         let mut advice = fix.advice;
         let patch_obstacle = if !guessed.is_empty() {
@@ -342,15 +349,14 @@ impl<'s> StackVersion<'s> {
                 format!("you deploy with the default of {names}"),
             );
             Some(format!("it depends on the default of {names}"))
-        } else if has_never_run {
-            None
         } else {
-            let risk = fix.restart_risks.first();
+            let risk = risks.first();
             risk.map(|it| format!("it stops a task, and {}", it.warning(service.name())))
         };
         FixCandidate {
             attempt: FixAttempt { mistake, advice },
             patch_obstacle,
+            conditional_hint,
         }
     }
 

@@ -27,8 +27,8 @@ use crate::swarm::local_data::{has_local_data, may_have_local_data};
 use crate::tools::project::stack_edits::mounts_at;
 use crate::tools::project::{MISSING_FILE_PLACEHOLDER, StackReview};
 use crate::tools::rehearse::{
-    Risk, RiskKind, ends_with_engine, is_database, is_self_contained, may_be_one_off,
-    may_lack_manager, replicas, seems_shared,
+    Risk, RiskKind, ends_with_engine, is_self_contained, may_be_one_off, may_lack_manager,
+    needs_single_writer, replicas, seems_shared,
 };
 
 /// The kinds that fail, unless [`StackRating::may_be_wanted`] finds that the owner may want what
@@ -499,7 +499,9 @@ impl StackRating<'_> {
             FindingKind::Exits => doubts::may_need_no_password(service),
             FindingKind::NeedsManager => has_unread_providers(&service.spec.task),
             // Two tasks of an application may well share their uploads or their logs.
-            FindingKind::TwoWriters => !is_database(service),
+            FindingKind::TwoWriters => {
+                !needs_single_writer(&self.review.simulation.swarm().kernel, service)
+            }
             FindingKind::LocalVolume => {
                 // The members of a cluster, such as etcd's, each have their own copy of the data.
                 let has_copy_per_node =

@@ -13,7 +13,7 @@ use crate::run::report::document::{
 };
 use crate::run::report::finding::{Advice, FindingDetail, FindingKind, RatedFinding, SubjectKind};
 use crate::run::report::verdict::AssumptionKind;
-use crate::state::message::{Phrasing, listed};
+use crate::state::message::{Message, Phrasing, listed};
 use crate::tools::plan::Deployment;
 
 /// From this many on, warnings of one kind share an entry of the text.
@@ -107,13 +107,14 @@ fn patch_caution(finding: &RatedFinding) -> Option<String> {
 }
 
 /// Returns what warnings have in common if one can stand for the others. An ignored `restart` must
-/// not hide an ignored `devices`.
-fn topic(finding: &RatedFinding) -> (FindingKind, Phrasing, Option<&str>) {
+/// not hide an ignored `devices`, nor a plain hint one that has a condition.
+fn topic(finding: &RatedFinding) -> (FindingKind, Phrasing, Option<Phrasing>, Option<&str>) {
     let key = match finding.detail.as_deref() {
         Some(FindingDetail::IgnoredKey(key)) => Some(*key),
         _ => None,
     };
-    (finding.kind, finding.message.phrasing(), key)
+    let hint = finding.remedy.as_ref().map(Message::phrasing);
+    (finding.kind, finding.message.phrasing(), hint, key)
 }
 
 fn file_and_line(finding: &RatedFinding) -> Option<String> {

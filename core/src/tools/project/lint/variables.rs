@@ -8,7 +8,7 @@ use crate::run::report::finding::FindingKind;
 use crate::state::context::SharedPaths;
 use crate::state::engine::{WellKnownImage, image_name};
 use crate::state::model::Service;
-use crate::tools::remedy::may_have_data_on_node;
+use crate::swarm::restart_risk::may_have_data_on_node;
 
 /// The keys of a top-level volume that say which volume it is, and whether it is on a node.
 const VOLUME_KEYS: [&str; 4] = ["driver", "external", "name", "type"];

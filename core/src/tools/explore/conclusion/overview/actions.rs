@@ -7,7 +7,7 @@ use crate::run::report::finding::{
     Advice, FindingKind, FixPlan, PlannedFix, RatedFinding, trial_lines, untested,
 };
 use crate::run::report::verdict::Verdict;
-use crate::run::report::verdict::brief::{named, scaling_hint, single_point_text};
+use crate::run::report::verdict::brief::{named, scaling_hints, single_point_text};
 use crate::run::report::verdict::ranking::WORST_COUNT;
 use crate::tools::explore::conclusion::table::{DataOutcome, ServiceTable};
 
@@ -96,7 +96,7 @@ fn with_name_replaced(text: &str, name: &str, replacement: &str) -> String {
     let words = text
         .split_inclusive(' ')
         .map(|word| match word.strip_prefix(name) {
-            Some(end @ ("" | " " | "." | ". " | ", ")) => format!("{replacement}{end}"),
+            Some(end @ ("" | " " | "." | ". " | "," | ", ")) => format!("{replacement}{end}"),
             _ => word.to_owned(),
         });
     words.collect()
@@ -354,7 +354,10 @@ impl<'v> ActionWriter<'v> {
             .filter(|row| {
                 !matches!(
                     row.data,
-                    DataOutcome::None | DataOutcome::MayBeLost | DataOutcome::Lost
+                    DataOutcome::None
+                        | DataOutcome::Unknown
+                        | DataOutcome::MayBeLost
+                        | DataOutcome::Lost
                 )
             })
             .map(|row| row.service.as_str())
@@ -373,7 +376,7 @@ impl<'v> ActionWriter<'v> {
                 .filter(|it| it.service() == finding.service());
             of_service.all(|it| self.plan.rejected_for(&it.id).is_empty())
         });
-        item.with(scaling_hint(&untried))
+        item.with(scaling_hints(&untried))
     }
 
     /// Says how the fixes were tested, and what is left with all of them.

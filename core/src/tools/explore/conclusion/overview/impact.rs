@@ -4,6 +4,7 @@ use crate::base::collections::StableSort as _;
 use crate::run::report::finding::{FindingDetail, FindingKind, FindingSeverity, RatedFinding};
 use crate::run::report::verdict::Verdict;
 use crate::run::report::verdict::ranking::WORST_COUNT;
+use crate::swarm::kept_data::FurtherTask;
 use crate::tools::explore::conclusion::table::{ServiceHarm, ServiceTable};
 
 /// What a finding means for the owner, the worst first.
@@ -115,11 +116,10 @@ pub(crate) fn findings_to_fix<'v>(
     }
 
     findings.extend(verdict.findings.iter().filter(|finding| {
-        let may_scale = finding.review.as_ref().is_some_and(|it| it.may_scale);
         finding.kind == FindingKind::Outage
             && finding.is_single_point_of_failure()
             && finding.accepted.is_none()
-            && may_scale
+            && finding.second_replica() == FurtherTask::Harmless
     }));
 
     // A service that is to restart always must not keep a limit that ends it all the same.

@@ -131,8 +131,10 @@ pub enum ServiceHarm {
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum DataOutcome {
-    /// The spec shows no data.
+    /// The service keeps nothing, as its owner states or its image is known to.
     None,
+    /// Nothing shows whether the service keeps anything.
+    Unknown,
     /// The data is in storage that all nodes reach.
     Shared,
     /// The task can only run on the node that has the data.
@@ -141,7 +143,7 @@ pub enum DataOutcome {
     PerNode,
     /// The task may move, but no run shows it without its data. A path of the host may be shared.
     AtRisk,
-    /// The image usually has state, and no mount is known to hold it.
+    /// The service keeps data, and no mount is known to hold it.
     MayBeLost,
     /// A task has started away from its volume in some run.
     LeftBehind,
@@ -217,6 +219,7 @@ impl DataOutcome {
     fn message(self) -> Message {
         match self {
             Self::None => message::no_data(),
+            Self::Unknown => message::unknown_data(),
             Self::Shared => message::shared_data(),
             Self::Kept => message::kept_data(),
             Self::PerNode => message::data_per_node(),

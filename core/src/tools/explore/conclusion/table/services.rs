@@ -4,9 +4,11 @@ use super::{DataOutcome, ServiceTableRow};
 use crate::base::collections::FlatSet;
 use crate::state::model::{Service, ServiceMode};
 use crate::swarm::container_data::{DataKind, container_data};
+use crate::swarm::kept_data::{KeptData, has_store_image, is_for_data, kept_data};
+use crate::swarm::local_data::has_local_volume;
+use crate::swarm::restart_risk::needs_its_node;
 use crate::swarm::{Entrance, Swarm};
-use crate::tools::rehearse::{is_stateful, may_be_one_off};
-use crate::tools::remedy::has_database_image;
+use crate::tools::rehearse::may_be_one_off;
 
 impl ServiceTableRow {
     /// Returns a row without cells. `entrances` are the ports and routes of the swarm.
@@ -39,25 +41,47 @@ impl ServiceTableRow {
 /// Whether a service is a database. Other programs with data of their own, such as Grafana, do not
 /// count.
 fn keeps_database(service: &Service) -> bool {
-    let mut data = container_data(&service.spec.task.container);
-    data.any(|it| it.kind == DataKind::Database) || has_database_image(service)
+    let container = &service.spec.task.container;
+    container_data(container).any(|it| it.kind == DataKind::Database) || has_store_image(container)
 }
 
 /// Returns what the spec alone says about the data of a task that is replaced.
 fn data_fate(swarm: &Swarm, service: &Service) -> DataOutcome {
+    match kept_data(&swarm.kernel, service) {
+        KeptData::Nothing => DataOutcome::None,
+        KeptData::Unknown if !has_local_volume(&service.spec.task) => DataOutcome::Unknown,
+        // A volume that a service only reads stays on its node too.
+        KeptData::Unknown | KeptData::Data => fate_of_kept_data(swarm, service),
+    }
+}
+
+fn fate_of_kept_data(swarm: &Swarm, service: &Service) -> DataOutcome {
     let shared = &swarm.kernel.shared_paths;
-    let fates = container_data(&service.spec.task.container).map(|data| match data.mount() {
+    let container = &service.spec.task.container;
+    let fate_on_node = || match swarm.eligible_nodes(service).nth(1) {
+        None => DataOutcome::Kept,
+        Some(_) if service.spec.mode.is_of_nodes() => DataOutcome::PerNode,
+        Some(_) => DataOutcome::AtRisk,
+    };
+
+    let fates = container_data(container).map(|data| match data.mount() {
         None if data.is_local(shared) => DataOutcome::Lost,
         None => DataOutcome::MayBeLost,
         Some(_) if !data.is_local(shared) => DataOutcome::Shared,
-        Some(_) if swarm.eligible_nodes(service).nth(1).is_none() => DataOutcome::Kept,
-        Some(_) if service.spec.mode.is_of_nodes() => DataOutcome::PerNode,
-        Some(_) => DataOutcome::AtRisk,
+        Some(_) => fate_on_node(),
     });
     match fates.max() {
         Some(fate) => fate,
-        None if is_stateful(service) && !may_be_one_off(service) => DataOutcome::MayBeLost,
-        None => DataOutcome::None,
+        // The name of such a mount is a template, or every host has its path.
+        None if container.mounts.iter().any(|it| is_for_data(it, container)) => {
+            if needs_its_node(&swarm.kernel, service) {
+                fate_on_node()
+            } else {
+                DataOutcome::Unknown
+            }
+        }
+        None if may_be_one_off(service) => DataOutcome::Unknown,
+        None => DataOutcome::MayBeLost,
     }
 }
 
