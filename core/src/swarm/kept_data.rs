@@ -122,9 +122,12 @@ fn file_signs(context: &Context, service: &Service) -> StackFileSigns {
     signs.copied().unwrap_or_default()
 }
 
-/// Whether the image or the name of a service says that it keeps data, whatever it mounts.
+/// Whether the image or the name of a service says that it keeps data, whatever it mounts. A
+/// well-known image outweighs the name, as for an HAProxy that is called `db`.
 pub(crate) fn is_named_as_store(service: &Service) -> bool {
-    image_keeps_data(&service.spec.task.container) || has_store_word(name_in_stack(service))
+    let container = &service.spec.task.container;
+    image_keeps_data(container)
+        || has_store_word(name_in_stack(service)) && !has_stateless_image(container)
 }
 
 /// Whether an image is that of a store, or a well-known one with a data directory.

@@ -76,7 +76,15 @@ pub(super) fn is_server(service: &Service) -> bool {
 
 /// Whether a new task of a service may run beside the old one during an update.
 pub(crate) fn may_run_twice(context: &Context, service: &Service) -> bool {
-    FurtherTask::in_update(context, service) == FurtherTask::Harmless && !may_be_one_off(service)
+    overlap_in_update(context, service) == FurtherTask::Harmless
+}
+
+/// Judges a start-first update of a service. A task that is meant to end would do its work twice.
+pub(super) fn overlap_in_update(context: &Context, service: &Service) -> FurtherTask {
+    if may_be_one_off(service) {
+        return FurtherTask::RuledOut;
+    }
+    FurtherTask::in_update(context, service)
 }
 
 /// Judges one more replica of a service. A task that is meant to end would do its work twice.

@@ -2,8 +2,8 @@
 //! failure.
 
 use super::data::{StorageReach, data_mount, database_mount, unsaved_data};
-use super::purpose::is_server;
-use super::{is_routed, may_run_twice, replicas, spec_risks};
+use super::purpose::{is_server, overlap_in_update};
+use super::{is_routed, replicas, spec_risks};
 use crate::base::collections::FlatMap;
 use crate::base::time::MINUTE;
 use crate::base::units::Duration;
@@ -20,7 +20,7 @@ use crate::state::model::{
     Mount, Node, NodeRole, RestartCondition, Service, ServiceMode, ServiceSpec, UpdateOrder,
 };
 use crate::state::registry::{declared_image, image_mistakes, lacked_program, uses_well_known};
-use crate::swarm::kept_data::{KeptData, kept_data};
+use crate::swarm::kept_data::{FurtherTask, KeptData, kept_data};
 use crate::swarm::local_data::host_path;
 use crate::swarm::{Entrance, Swarm};
 
@@ -264,8 +264,13 @@ fn update_gap(
         || entrances
             .iter()
             .any(|entrance| entrance.service == name || entrance.upstream.as_deref() == Some(name));
+    let remedy = match overlap_in_update(context, service) {
+        FurtherTask::Harmless => Some(message::start_first()),
+        FurtherTask::Unknown => Some(message::ask_what_is_kept(name)),
+        FurtherTask::RuledOut => None,
+    };
     gets_requests.then(|| SwarmFinding {
-        remedy: may_run_twice(context, service).then(message::start_first),
+        remedy,
         ..SwarmFinding::new(FindingKind::UpdateGap, name, message::update_gap(name))
     })
 }

@@ -53,6 +53,14 @@ impl RemedyChange {
         }
     }
 
+    /// Returns the service that the command of the change updates, if any.
+    pub(super) fn updated_service(&self) -> Option<&str> {
+        match self {
+            Self::ForcedUpdate(service) => Some(service),
+            _ => self.service(),
+        }
+    }
+
     /// Returns the edits that the change makes to a service spec, each with the name of the
     /// service.
     pub(crate) fn spec_edits(&self) -> Vec<(String, SpecEdit)> {

@@ -99,6 +99,14 @@ pub(super) fn outages_from_command(
     (problem_count(&changed) <= problem_count(start)).then_some(findings)
 }
 
+/// Whether even a `docker service update` without flags replaces tasks of a service. The client
+/// sorts the mounts of a spec, which `docker stack deploy` leaves in the order of the file.
+pub(super) fn any_update_replaces_tasks(start: &Simulation, service: &str) -> bool {
+    let command = format!("docker service update --detach {}", quoted(service));
+    let updated = settled_after(start, command);
+    tasks_of(&updated, service).any(|task| start.swarm().kernel.store.task(task.id).is_none())
+}
+
 /// Types a command on a copy of `start`, and returns that copy once it has settled.
 fn settled_after(start: &Simulation, command: String) -> Simulation {
     let mut run = ProbeRun { fork: start.fork() };

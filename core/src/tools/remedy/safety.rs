@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use super::probe::any_update_replaces_tasks;
 use super::restart::has_paused_node;
 use super::{RemedyChange, TrialCluster};
 use crate::base::collections::FlatSet;
@@ -16,6 +17,25 @@ use crate::swarm::restart_risk::{RestartRisk, needs_its_node, risk_of_losing};
 use crate::swarm::{ServiceStatus, Swarm};
 use crate::tools::rehearse::{replicas, restarting_services, unsaved_data};
 
+/// The ways in which a change may lose data by restarting its service.
+#[derive(Clone)]
+pub(super) struct ChangeRisks {
+    /// The risks of the change as the report tells the owner to make it.
+    pub(super) of_advice: Vec<RestartRisk>,
+    /// The risks of its docker command, which can restart a service that a deployment does not.
+    pub(super) of_command: Vec<RestartRisk>,
+}
+
+impl ChangeRisks {
+    /// Returns the risks that are left once the service is pinned to its node.
+    pub(super) fn after_pin(mut self) -> Self {
+        for risks in [&mut self.of_advice, &mut self.of_command] {
+            risks.retain(|it| !matches!(it, RestartRisk::Unpinned | RestartRisk::DoubtfulPin));
+        }
+        self
+    }
+}
+
 impl TrialCluster<'_> {
     /// Whether a change of placement or mounts can take a running task away from its data, or give
     /// a volume another writer.
@@ -26,9 +46,9 @@ impl TrialCluster<'_> {
                     .iter()
                     .any(|edit| self.is_unsafe_edit(running, edit, change))
             }),
-            RemedyChange::ForcedUpdate(name) => self.running(name).is_some_and(|running| {
-                self.risk_of_losing(running).is_some() || self.risk_of_leaving(running).is_some()
-            }),
+            RemedyChange::ForcedUpdate(name) => {
+                self.running(name).is_some_and(|it| self.can_leave_data(it))
+            }
             RemedyChange::SpreadLabel { key, .. } => {
                 // The label must not open another node to a service that it pins.
                 self.swarm().kernel.store.services().any(|service| {
@@ -107,23 +127,53 @@ impl TrialCluster<'_> {
         }
     }
 
-    /// Returns the ways in which a change may lose data when its command is typed. The command for
-    /// a new placement has `--force`.
-    pub(super) fn risks_of_command(&self, change: &RemedyChange) -> Vec<RestartRisk> {
-        if change.moves_tasks() {
-            self.risks_of_stopping(change)
+    pub(super) fn risks(&self, change: &RemedyChange) -> ChangeRisks {
+        let of_command = self.risks_of_command(change);
+        // A new placement takes a forced update, also after a deployment.
+        let of_advice = if self.input.takes_settings() || change.moves_tasks() {
+            of_command.clone()
         } else {
             self.risks_of_deploying(change)
+        };
+        ChangeRisks {
+            of_advice,
+            of_command,
         }
+    }
+
+    /// Returns the ways in which a change may lose data when its command is typed.
+    pub(super) fn risks_of_command(&self, change: &RemedyChange) -> Vec<RestartRisk> {
+        let Some(running) = change.updated_service().and_then(|name| self.running(name)) else {
+            return Vec::new();
+        };
+        let mut risks = match change {
+            RemedyChange::ForcedUpdate(_) => {
+                let losing = self.risk_of_losing(running);
+                return losing
+                    .into_iter()
+                    .chain(self.risk_of_leaving(running))
+                    .collect();
+            }
+            RemedyChange::Pin { .. } => Vec::from_iter(self.risk_of_losing(running)),
+            _ => self.risks_of_stopping(change),
+        };
+
+        // The last test takes a run, so it is only made if something is at stake.
+        let is_harmless = risks.is_empty()
+            || !change.moves_tasks()
+                && !self.stops_tasks(change)
+                && !any_update_replaces_tasks(self.settled, running.name());
+        if is_harmless {
+            risks.clear();
+        }
+        risks
     }
 
     fn risks_of_stopping(&self, change: &RemedyChange) -> Vec<RestartRisk> {
         let Some((running, changed)) = self.versions(change) else {
             return Vec::new();
         };
-        // Without a volume, a database that cannot start has never had any data.
-        let has_no_volume = unsaved_data(running).is_some_and(|it| it.is_certain);
-        if has_no_volume && cannot_start(running) && !cannot_start(&changed) {
+        if has_never_started(running) && !has_never_started(&changed) {
             return Vec::new();
         }
 
@@ -205,11 +255,19 @@ impl TrialCluster<'_> {
     }
 }
 
-/// Whether a well-known image lacks a variable that it needs, or the program of its health check.
-fn cannot_start(service: &Service) -> bool {
+/// Whether a well-known database cannot have started with its spec, and so has written nothing.
+fn has_never_started(service: &Service) -> bool {
     let container = &service.spec.task.container;
-    let image = WellKnownImage::of(container.origin());
-    image.is_some_and(|it| it.lacking(container).is_some()) || lacked_program(container).is_some()
+    let Some(image) = WellKnownImage::of(container.origin()) else {
+        return false;
+    };
+    if image.stale_mount(container).is_some_and(|it| it.is_certain) {
+        return true;
+    }
+
+    // With a volume, it may have been set up earlier, and then needs no password.
+    let lacks_something = image.lacking(container).is_some() || lacked_program(container).is_some();
+    lacks_something && unsaved_data(service).is_some_and(|it| it.is_certain)
 }
 
 fn written_sources(service: &Service) -> impl Iterator<Item = &String> {

@@ -95,8 +95,14 @@ impl ChangeSet<'_> {
     fn joined(&self) -> Advice {
         let mut parts = self.advice.clone();
         parts.order_by_key(|part| part.preparation.is_none());
+        let has_all_commands = parts.iter().all(|part| part.command.is_some());
+
         Advice {
-            command: joined_advice(&parts).command,
+            command: if has_all_commands {
+                joined_advice(&parts).command
+            } else {
+                None
+            },
             ..joined_advice(&self.advice)
         }
     }
@@ -120,16 +126,19 @@ impl TrialCluster<'_> {
         } in chosen
         {
             // The pin of a service is a part of the same fix, and keeps its new task in place.
-            let risks_alone = self.risks_of_command(change);
-            let mut risks = risks_alone.clone();
-            if change.service().is_some_and(|it| pinned.contains(&it)) {
-                risks.retain(|it| !matches!(it, RestartRisk::Unpinned | RestartRisk::DoubtfulPin));
-            }
+            let risks_alone = self.risks(change);
+            let risks = if change.service().is_some_and(|it| pinned.contains(&it)) {
+                risks_alone.clone().after_pin()
+            } else {
+                risks_alone.clone()
+            };
 
-            let index = sets.iter().position(|set| set.takes(change, &risks));
+            let index = sets
+                .iter()
+                .position(|set| set.takes(change, &risks.of_advice));
             let index = index.unwrap_or_else(|| {
                 sets.push(ChangeSet {
-                    risks,
+                    risks: risks.of_advice.clone(),
                     ..ChangeSet::default()
                 });
                 sets.len() - 1
@@ -138,7 +147,7 @@ impl TrialCluster<'_> {
             let set = &mut sets[index];
             if !set.changes.contains(&change) {
                 let mut part = advice.clone();
-                self.add_instructions(&mut part, change, &set.risks);
+                self.add_instructions(&mut part, change, &risks);
                 if !set.changes.is_empty() {
                     // The first change of a fix has the conditions for all.
                     part.what.clone_from(&advice.what);

@@ -3,6 +3,7 @@
 
 use super::probe::{self, ServiceProbe};
 use super::restart::NodeKnowledge;
+use super::safety::ChangeRisks;
 use super::{RemedyChange, RemedyNeed};
 use crate::base::collections::FlatSet;
 use crate::node::proxy::ProxyRoutes;
@@ -15,7 +16,7 @@ use crate::run::simulation::Simulation;
 use crate::state::message::finding::hint;
 use crate::state::model::{PublishMode, Service};
 use crate::swarm::Swarm;
-use crate::swarm::restart_risk::{RestartRisk, with_conditions};
+use crate::swarm::restart_risk::with_conditions;
 
 /// The input of a command, to which remedies are applied. The default methods suit a scenario file.
 pub(crate) trait RemedyInput: Sync {
@@ -130,7 +131,7 @@ impl TrialCluster<'_> {
         for change in self.candidates(need) {
             match self.try_change(need.finding, &change, &mut *rerun) {
                 Ok(mut advice) => {
-                    self.add_instructions(&mut advice, &change, &self.risks_of_command(&change));
+                    self.add_instructions(&mut advice, &change, &self.risks(&change));
                     trials.found = Some((change, advice));
                     break;
                 }
@@ -221,20 +222,24 @@ impl TrialCluster<'_> {
         &self,
         advice: &mut Advice,
         change: &RemedyChange,
-        risks: &[RestartRisk],
+        risks: &ChangeRisks,
     ) {
         let shown = change.masked(self.swarm());
         if self.input.takes_settings() {
             advice.settings = shown.settings();
         }
+        if !risks.of_command.is_empty() {
+            advice.command = None;
+        }
+
+        let risks = &risks.of_advice;
         if risks.is_empty() {
             advice.edits = self.input.stack_edits(change, &shown);
             return;
         }
 
-        let service = change.service().unwrap_or_default();
+        let service = change.updated_service().unwrap_or_default();
         advice.may_lose_data = true;
-        advice.command = None;
         advice.what = with_conditions(hint(&advice.what), risks, service).to_string();
         let warnings = risks.iter().map(|risk| risk.warning(service));
         advice.costs.splice(..0, warnings);
@@ -313,10 +318,7 @@ impl TrialCluster<'_> {
     fn may_cause(&self, change: &RemedyChange, finding: &RatedFinding) -> bool {
         let swarm = self.swarm();
         let store = &swarm.kernel.store;
-        let name = match change {
-            RemedyChange::ForcedUpdate(service) => Some(service.as_str()),
-            _ => change.service(),
-        };
+        let name = change.updated_service();
         let Some(changed) = name.and_then(|it| store.service_by_name(it)) else {
             return true;
         };

@@ -520,11 +520,12 @@ export const ko: Wording<OwnCode> = {
   "traffic.unreachable": ({ requests }) => `요청 ${requests}건이 꺼졌거나 분리된 노드로 갔습니다`,
   "traffic.publish_other_port": () => "`--publish PUBLISHED:TARGET`으로 프로세스의 포트를 지정하세요",
   "traffic.add_health_check": () => "헬스 체크가 있으면 준비될 때까지 태스크로 요청이 가지 않습니다",
-  "traffic.add_replicas_or_start_first": () => "레플리카를 늘리거나 `--update-order start-first`를 쓰세요",
+  "traffic.add_replicas_or_start_first": () =>
+    "서비스가 아무것도 보관하지 않는다면 레플리카를 늘리거나 `--update-order start-first`를 쓰세요",
   "traffic.finish_requests": () => "SIGTERM을 받은 프로세스가 `--stop-grace-period` 안에 처리하던 요청을 끝내게 하세요",
   "traffic.add_replicas": () => "레플리카를 늘리세요",
 
-  "traffic.spread_replicas": () => "레플리카를 늘려 여러 노드에 나누세요",
+  "traffic.spread_replicas": () => "서비스가 아무것도 보관하지 않는다면 레플리카를 늘려 여러 노드에 나누세요",
   "risk.two_in_slot": ({ grace_ns }) =>
     `멈추는 데 ${duration(grace_ns)}까지 걸릴 수 있지만 SwarmKit은 늦어도 1분 뒤에 다음 태스크를 시작합니다. 둘이 동시에 실행될 수 있습니다`,
   "risk.attempts_never_reached": ({ attempts, window_ns, delay_ns }) =>
@@ -844,6 +845,17 @@ export const ko: Wording<OwnCode> = {
   "finding.keep_volume": () => "이름 있는 볼륨의 이름을 유지하거나, 배포 전에 데이터를 복사하세요",
   "finding.copy_data_first": ({ advice }) =>
     `${say(advice)}. 데이터는 태스크를 따라 다른 노드나 볼륨으로 옮겨지지 않으므로 먼저 복사하세요`,
+  "finding.stated_data_lost": ({ task }) => `${task}의 데이터는 유지되는 마운트에 없어서 컨테이너와 함께 사라졌습니다`,
+  "finding.on_condition": ({ condition, advice }) => `${say(condition)}, ${say(advice)}`,
+  "finding.both_conditions": ({ first, second }) => `${say(first)}, 그리고 ${say(second)}`,
+  "finding.once_data_is_saved": ({ service }) => `${service}의 데이터가 이름 있는 볼륨에 있거나 사라져도 된다면`,
+  "finding.if_mount_holds_data": ({ service }) => `${service}의 모든 데이터가 실제로 마운트에 있다면`,
+  "finding.if_nothing_is_kept": ({ service }) => `${service} 서비스가 메모리나 디스크에 아무것도 보관하지 않는다면`,
+  "finding.once_pinned": ({ service }) => `${service} 서비스를 데이터가 있는 노드에 고정했다면`,
+  "finding.if_one_node_fits": ({ service }) => `${service}의 제약 조건을 만족하는 노드가 하나뿐이라면`,
+  "finding.once_node_is_active": ({ service }) => `${service}의 노드가 더 이상 일시 중지 상태가 아니라면`,
+  "finding.ask_what_is_kept": ({ service }) =>
+    `${service} 서비스가 메모리나 디스크에 무언가를 보관하나요? 아니라면 ${code("workloads")}에 ${code("keeps-nothing")}을 적으세요. 그러면 ${code("check")}가 레플리카 둘을 시험합니다`,
   "finding.fails_by_chance": ({ service, count, total, problem }) =>
     `${service}의 결과는 우연에 좌우됩니다. 추가 실행 ${total}번 중 ${count}번 문제가 생깁니다(${say(problem)})`,
   "finding.passes_by_chance": ({ service, count, total }) =>
@@ -1030,6 +1042,7 @@ export const ko: Wording<OwnCode> = {
   "service_table.never_starts": () => "시작되지 않음",
   "service_table.and_runs_twice": ({ harm }) => `${say(harm)}, 중복 실행`,
   "service_table.no_data": () => "없음",
+  "service_table.unknown_data": () => "알 수 없음",
   "service_table.shared_data": () => "공유됨",
   "service_table.kept_data": () => "같은 노드에 유지",
   "service_table.data_per_node": () => "노드마다 따로",

@@ -19,7 +19,7 @@ pub struct Advice {
     /// The change in words.
     pub what: String,
     /// The command that makes the change, including any preparation. Absent if the change adds
-    /// nodes, or if `may_lose_data` is set.
+    /// nodes, or if typing it may lose data.
     pub command: Option<String>,
     /// Whether the change restarts a service that may lose data by that. `what` then begins with
     /// the condition under which it is safe, and the change has neither `command` nor `edits`.

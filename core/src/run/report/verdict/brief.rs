@@ -608,11 +608,11 @@ pub(crate) fn scaling_hints(findings: &[&RatedFinding]) -> Vec<String> {
     }
 
     let unknown = services_where(FurtherTask::Unknown);
-    if let [first, others @ ..] = &unknown[..] {
-        let verb = if others.is_empty() { "Does" } else { "Do" };
+    if !unknown.is_empty() {
+        let verb = if unknown.len() == 1 { "Does" } else { "Do" };
         lines.push(format!(
             "→ {verb} {} keep anything in memory or on disk? If not, state that in .swarmlab.yaml \
-             or in the scenario, as in `workloads: {{{first}: keeps-nothing}}`, and `check` tests \
+             or in the scenario, with `workloads: {{NAME: keeps-nothing}}`, and `check` tests \
              two replicas. For a scheduler, state `never-twice`.",
             named(&unknown)
         ));
