@@ -77,7 +77,22 @@ def test_an_address_of_another_machine_stops_it_before_the_drain(rehearsed):
 def test_backslashes_are_as_rehearsed(rehearsed):
     cluster = "cluster: {managers: 1, workers: [{name: win, platform: windows/x86_64}]}\n"
     mount = r"--mount 'type=bind,src=C:\site,dst=C:\app\new\content' iis:1"
-    assert "All nodes are done." in start(rehearsed(cluster + SERVICE + mount, "win", tasks=1))
+    machines = rehearsed(cluster + SERVICE + mount, "win", tasks=1)
+    assert "All nodes are done." in start(machines, ALLOW="data")
+
+
+@pytest.mark.parametrize(
+    ("program", "problem", "not_enough", "enough"),
+    [
+        ("-e POSTGRES_PASSWORD=a postgres:16", "app.1 would lose its data", "unknown-data", "data"),
+        ("jenkins/jenkins", "app.1 may keep data that a new task would lack", "changes", "unknown-data"),
+    ],
+)
+def test_the_script_stops_before_a_task_loses_data(rehearsed, program, problem, not_enough, enough):
+    machines = rehearsed(f"{SMALL}{SERVICE}--constraint node.hostname==worker1 {program}", "worker1", tasks=1)
+    assert problem in start(machines, ALLOW=not_enough)
+    assert availability(machines, "worker1") == "active"
+    assert "All nodes are done." in start(machines, ALLOW=enough)
 
 
 @pytest.mark.parametrize("mode", ["--replicas 1", "--mode global", "--replicas 2 --replicas-max-per-node 1"])

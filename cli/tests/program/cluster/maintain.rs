@@ -27,7 +27,7 @@ const CLUSTER: &str = "\
 cluster: {managers: 3, workers: 2}
 steps:
 - {at: 1s, run: docker service create -d --name web --replicas 3 -p 8080:80 app}
-- {at: 1s, run: docker service create -d --name db --constraint node.hostname==worker1 postgres}
+- {at: 1s, run: 'docker service create -d --name db --constraint node.hostname==worker1 --mount src=db,dst=/var/lib/postgresql postgres'}
 - {at: 1s, run: 'docker service create -d --name once --restart-condition none --constraint node.hostname==worker2 app'}
 ";
 
@@ -83,6 +83,9 @@ fn a_maintenance_says_what_is_interrupted() {
               these likely mistakes are not played: db runs postgres, which exits at its first start unless
                 POSTGRES_PASSWORD is set
                   → correct them, or see their effect with `well_known_images: true`
+              these services keep nothing that a new task would miss; the script of `maintain` stops before it
+                replaces one: db, once
+                  → `keeps-nothing` or `keeps-data` under `workloads`, in .swarmlab.yaml or in the scenario
 
             Commands:
               ...
@@ -309,6 +312,8 @@ fn reports_have_formats() {
                   - → \`images.NAME\` with \`size\`, \`warm_up\` or \`exits\`
                 - these likely mistakes are not played: db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
                   - → correct them, or see their effect with \`well_known_images: true\`
+                - these services keep nothing that a new task would miss; the script of \`maintain\` stops before it replaces one: db, once
+                  - → \`keeps-nothing\` or \`keeps-data\` under \`workloads\`, in .swarmlab.yaml or in the scenario
 
                 ### Commands
 
@@ -333,7 +338,8 @@ fn reports_have_formats() {
                         </testcase>
                         <testcase name="Assumed" classname="Maintenance">
                             <system-out>these images start within a second and keep running: app:latest → `images.NAME` with `size`, `warm_up` or `exits`
-                these likely mistakes are not played: db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set → correct them, or see their effect with `well_known_images: true`</system-out>
+                these likely mistakes are not played: db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set → correct them, or see their effect with `well_known_images: true`
+                these services keep nothing that a new task would miss; the script of `maintain` stops before it replaces one: db, once → `keeps-nothing` or `keeps-data` under `workloads`, in .swarmlab.yaml or in the scenario</system-out>
                         </testcase>
                     </testsuite>
                 </testsuites>
@@ -344,7 +350,7 @@ fn reports_have_formats() {
             expect![[r#"
                 ::error title=Maintenance of 1 node%2C one after the other::db is down for 1m32.8s. 1 of 945 requests fail. It takes 1m35s.
                 ::error title=worker1::db is down for 1m32.8s during the maintenance of worker1%0A1 requests fail
-                ::warning title=Assumed::these images start within a second and keep running: app:latest → `images.NAME` with `size`, `warm_up` or `exits`%0Athese likely mistakes are not played: db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set → correct them, or see their effect with `well_known_images: true`
+                ::warning title=Assumed::these images start within a second and keep running: app:latest → `images.NAME` with `size`, `warm_up` or `exits`%0Athese likely mistakes are not played: db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set → correct them, or see their effect with `well_known_images: true`%0Athese services keep nothing that a new task would miss; the script of `maintain` stops before it replaces one: db, once → `keeps-nothing` or `keeps-data` under `workloads`, in .swarmlab.yaml or in the scenario
             "#]],
         ),
     ] {

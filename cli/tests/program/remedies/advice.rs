@@ -155,11 +155,13 @@ impl Owner {
 pub(crate) type FindingsById = BTreeMap<String, Value>;
 
 /// Returns the text of each tested fix in a printed report, up to the mark of the next finding.
+/// A fix that begins with a condition has nothing to type.
 fn tested_fixes(report: &str) -> impl Iterator<Item = &str> {
     report
         .split("→ Fix, tested")
         .skip(1)
         .map(|fix| fix.split(['✗', '!']).next().expect("a text"))
+        .filter(|fix| !fix.starts_with(": if ") && !fix.starts_with(": once "))
 }
 
 /// Reads the verdict that a command has written to `out.json`.
@@ -501,7 +503,7 @@ fn each_mistake_gets_its_fix_from_plan_and_from_check() {
     let mut told = Vec::new();
     for services in [
         "a: {image: 'postgres:18', volumes: ['/srv/a:/var/lib/postgresql/data']}",
-        "a: {image: redis, healthcheck: {test: redis-cli ping}, deploy: {restart_policy: {condition: on-failure}}}",
+        "a: {image: app, build: ., healthcheck: {test: 'true'}, deploy: {restart_policy: {condition: on-failure}}}",
         "a: {image: nginx, ports: ['80:80']}",
         "a: {image: app, deploy: {mode: global, placement: {constraints: [node.platform.arch == amd64]}}}",
     ] {

@@ -56,11 +56,11 @@ fn the_report_says_what_becomes_of_each_service_and_what_to_do() {
 
                          a node loses       a node is cut off,      its process  a node         data when it
                   tasks  power              or hangs                is killed    reboots        is replaced
-          db      1      down 22s           down 22s, runs twice    down 6s      down 10s       left behind
-          mailer  1      down 49s           down 50s, runs twice    down 6s      may stay down  none
-          queue   1      down until repair  down until repair,      down 6s      down 33s       none
+          queue   1      down until repair  down until repair,      down 6s      down 33s       may be lost
                                             runs twice
-          api     3      up                 up                      up           up             none
+          db      1      down 22s           down 22s, runs twice    down 6s      down 10s       left behind
+          mailer  1      down 49s           down 50s, runs twice    down 6s      may stay down  unknown
+          api     3      up                 up                      up           up             unknown
 
           api stays up, but needs db.
 
@@ -80,24 +80,22 @@ fn the_report_says_what_becomes_of_each_service_and_what_to_do() {
               Cost: db does not run while its node is drained or down, however long that takes.
               Cost: db has to lock its files, because a node that comes back starts the new task while the
                 old one stops.
-          2. Restart mailer whenever it ends, and run 2 replicas of mailer.
+          2. If mailer keeps nothing in memory or on disk, restart mailer whenever it ends.
               If manager2 reboots, mailer has 0 of 1 tasks running; mailer.1 is not replaced, because the
                 restart condition is on-failure.
-              If manager1 is cut off, mailer is down for 49.9s (seen from outside manager1).
-              Under `services.mailer.deploy.restart_policy` (shop.yml:10), between the brackets and
-                separated by commas, set:
-                  condition: "any"
-              Under `services.mailer.deploy` (shop.yml:9), set:
-                  replicas: 2
-              Cost: one more task of mailer runs.
+              In a stack file, that is `deploy: {restart_policy: {condition: any}}`.
+              Cost: mailer may lose what it keeps. If it keeps nothing, state `keeps-nothing` for it under
+                `workloads`.
               The fix assumes that mailer may start again and again, unlike a migration.
-              The fix assumes that mailer may run twice at once, unlike a scheduler, a queue or a program
-                that keeps its state in memory.
-          3. db and queue are single points of failure. Each is down when its node fails. If a node is cut
-            off, any of them can run twice.
+          3. db, mailer and queue are single points of failure. Each is down when its node fails. If a node
+            is cut off, any of them can run twice.
               → Keep a backup of the data of db.
-          The fixes were tested together in a sample of 120 runs. Afterwards, this is left:
-              db and queue can be down until a failed node is back.
+              → Does mailer keep anything in memory or on disk? If not, state that in .swarmlab.yaml or in
+                the scenario, with `workloads: {NAME: keeps-nothing}`, and `check` tests two replicas. For a
+                scheduler, state `never-twice`.
+          The fixes were tested together in a sample of 119 runs. Afterwards, this is left:
+              queue and db can be down until a failed node is back.
+              mailer can be down for 50s, and then recovers.
 
         To watch it:
           swarmlab run shop.yml --if 'kill shop_db.1'
@@ -225,7 +223,7 @@ fn many_services_share_rows_that_fit_and_name_all_harm() {
 
 #[test]
 fn markdown_and_html_have_the_table_and_only_expected_has_none() {
-    let project = stack("web: {image: a}");
+    let project = stack("web: {image: nginx}");
     let line = "check s.yml --kind kill --runs 10 --no-remedies";
     let markdown = project.words(&format!("{line} --format markdown"));
     assert!(
@@ -276,6 +274,7 @@ fn a_fix_that_takes_the_room_of_another_is_dropped() {
     };
     let scenario = format!(
         "cluster: {{managers: [{{availability: drain}}], workers: [{{count: 3, memory: 1GiB}}]}}\n\
+         workloads: {{a: keeps-nothing, b: keeps-nothing}}\n\
          steps:\n{}{}",
         service("a"),
         service("b")

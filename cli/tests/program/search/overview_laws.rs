@@ -134,6 +134,12 @@ fn assert_fixes_leave_what_is_said(owner: &Owner, command: &str) {
         return;
     };
 
+    // What is left is said for all fixes, and one with a condition has no edits.
+    let mut fixes = verdict["fixes"]["fixes"].as_array().into_iter().flatten();
+    if fixes.any(|fix| fix["change"]["may_lose_data"] == true) {
+        return;
+    }
+
     let list = paragraph(&report, "What to do");
     let fixed = owner.follow(list).without_password();
     let (next_report, next_verdict) = fixed.ask_for_verdict(&format!("{command} --no-remedies"));

@@ -8,7 +8,7 @@ use crate::stack_files::projects::Project;
 /// A service that keeps serving under every failure, but loses a task for good in a reboot.
 const ON_FAILURE: &str =
     "web: {image: a, deploy: {mode: global, restart_policy: {condition: on-failure}}}";
-const SINGLE: &str = "web: {image: a, deploy: {restart_policy: {condition: on-failure}}}";
+const SINGLE: &str = "web: {image: a, build: ., deploy: {restart_policy: {condition: on-failure}}}";
 
 fn findings(project: &Project, options: &str) -> Vec<Value> {
     let report = project.json(&format!("check s.yml --runs 60 --no-remedies{options}"));

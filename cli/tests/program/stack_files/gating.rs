@@ -11,7 +11,7 @@ cluster: {managers: 3, workers: 2}
 files:
   shop.yml: |
     services:
-      db: {image: postgres, volumes: ['data:/data'], deploy: {placement: {constraints: [node.hostname == worker1]}}}
+      db: {image: postgres, volumes: ['data:/var/lib/postgresql'], deploy: {placement: {constraints: [node.hostname == worker1]}}}
     volumes: {data: {}}
 steps:
 - {run: docker stack deploy -d -c shop.yml shop}
@@ -58,7 +58,7 @@ fn accepted_findings_pass_until_they_get_worse() {
           ✓ The managers keep their quorum if one of them fails.
 
                    tasks  a node loses power  data when it is replaced
-          shop_db  1      down until repair   lost
+          shop_db  1      down until repair   kept
 
         To watch it:
           swarmlab run c.yaml --if 'crash node-of:shop_db.1'
@@ -117,7 +117,7 @@ fn a_plan_has_the_worst_first_and_fails_for_it_on_request() {
     expect![[r#"
         Some(0)
         ::warning title=Stack shop%3A 0 to create%2C 1 to change%2C 0 to remove; 1 stays as it is::db starts without its data; db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set; everything else would run, after 9.1s; db is down for 2.4s.
-        ::warning file=moved.yml,line=2,title=shop_db::starts without its data, because each task gets a new anonymous volume at /var/lib/postgresql%0Afinds an empty volume shop_data on worker2, while its data is on worker1
+        ::warning file=moved.yml,line=2,title=shop_db::finds an empty volume shop_data on worker2, while its data is on worker1
         Some(1)
         ::error title=Stack shop%3A 0 to create%2C 1 to change%2C 0 to remove; 1 stays as it is::db starts without its data; db is down for 1m42.4s; everything would run, after 1m43.9s. Findings: 2 failing, 2 below --fail-on.
         ::error file=moved.yml,line=2,title=plan/shop/data-left-behind/shop_db::shop_db.1 finds an empty volume shop_data on worker2, while its data is on worker1

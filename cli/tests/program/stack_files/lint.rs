@@ -74,7 +74,7 @@ fn each_finding_is_a_line_and_the_last_line_counts_them() {
         docker-stack.yml:13: update-stuck: proxy has a problem: with `order: start-first` a new task waits for host port 80, which the old task still holds, so an update never ends.
           Fix: update proxy in the order stop-first.
         docker-stack.yml:15: warning: update-gap: each update of result drops requests, because its only task stops before the new one starts.
-          Hint: update it with `order: start-first`, if two of its tasks may run at once.
+          Hint: does result keep anything in memory or on disk? If not, state `keeps-nothing` for it under `workloads`, and `check` tests two replicas.
         docker-stack.yml:15: warning: no-health-check: result publishes a port without a health check in the stack file, so a task gets requests as soon as its process has started.
           Hint: write a health check that fails until the server answers on its own port, with a program that the image has.
 
@@ -88,7 +88,7 @@ fn each_finding_is_a_line_and_the_last_line_counts_them() {
         ::error title=Mistakes in stack files::2 mistakes and 2 warnings in 1 stack. `--diff` prints the fixes, which were tested in a simulated swarm.
         ::error file=docker-stack.yml,line=6,title=lint/docker-stack.yml/local-volume/docker-stack_cache::cache starts with an empty volume cache if it moves to another node.%0AFix: pin cache to the node that has its data.%0AAssumed: the swarm has three managers and several workers → `--nodes 1+2` for one manager, `--nodes 1+0` for one node
         ::error file=docker-stack.yml,line=13,title=lint/docker-stack.yml/update-stuck/docker-stack_proxy::proxy has a problem: with `order: start-first` a new task waits for host port 80, which the old task still holds, so an update never ends.%0AFix: update proxy in the order stop-first.%0AAssumed: the swarm has three managers and several workers → `--nodes 1+2` for one manager, `--nodes 1+0` for one node
-        ::warning file=docker-stack.yml,line=15,title=lint/docker-stack.yml/update-gap/docker-stack_result::each update of result drops requests, because its only task stops before the new one starts.%0AHint: update it with `order: start-first`, if two of its tasks may run at once.
+        ::warning file=docker-stack.yml,line=15,title=lint/docker-stack.yml/update-gap/docker-stack_result::each update of result drops requests, because its only task stops before the new one starts.%0AHint: does result keep anything in memory or on disk? If not, state `keeps-nothing` for it under `workloads`, and `check` tests two replicas.
         ::warning file=docker-stack.yml,line=15,title=lint/docker-stack.yml/no-health-check/docker-stack_result::result publishes a port without a health check in the stack file, so a task gets requests as soon as its process has started.%0AHint: write a health check that fails until the server answers on its own port, with a program that the image has.
     "#]].assert_eq(&project.run("lint --format github").0);
     let junit = project.run("lint --format junit").0;

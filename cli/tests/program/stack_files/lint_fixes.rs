@@ -91,17 +91,27 @@ fn stack_of(services: &[(&str, &str)]) -> String {
     lines.join("\n")
 }
 
+/// Returns the entries of `workloads` for the unknown databases with two replicas. Without its
+/// owner's word, such a service counts as replaceable.
+fn replicated_databases(stack: &str) -> Vec<String> {
+    let lines = stack.lines();
+    lines
+        .filter(|line| line.contains("example/geodata") && line.contains("replicas: 2"))
+        .filter_map(|line| Some(format!("{}: keeps-data", line.split_once(':')?.0.trim())))
+        .collect()
+}
+
 /// Returns a stack file after `lint --diff | git apply`.
 fn patched(old: &str) -> String {
     patched_after(old, NodeHistory::Unchanged)
 }
 
 fn patched_after(old: &str, history: NodeHistory) -> String {
-    let mut files = vec![("shop.yml", old)];
+    let mut facts = format!("workloads: {{{}}}\n", replicated_databases(old).join(", "));
     if history == NodeHistory::OnePaused {
-        files.push((".swarmlab.yaml", WITH_PAUSED_NODE));
+        facts += WITH_PAUSED_NODE;
     }
-    let project = Project::of(&files);
+    let project = Project::of(&[("shop.yml", old), (".swarmlab.yaml", &facts)]);
     let folder = project.0.path();
     let (patch, errors, code) = run_in(folder, &["lint", "--diff"], &[]);
     assert!(matches!(code, Some(0 | 1)), "{errors}");
@@ -458,7 +468,11 @@ fn a_variable_keeps_only_the_edits_that_it_decides_out_of_a_patch() {
             NEVER_RESTARTS,
             false,
         ),
-        ("image: 'app:${UNSET}', ports: [80]", NEVER_RESTARTS, true),
+        (
+            "image: 'app:${UNSET}', build: ., ports: [80]",
+            NEVER_RESTARTS,
+            true,
+        ),
         (
             "image: nginx, environment: ['A=${UNSET}']",
             NEVER_RESTARTS,
@@ -471,7 +485,7 @@ fn a_variable_keeps_only_the_edits_that_it_decides_out_of_a_patch() {
 }
 
 #[test]
-fn a_patch_restarts_no_unknown_image_that_is_likely_a_database() {
+fn a_patch_restarts_no_pinned_service_whose_data_may_lie_anywhere() {
     let keys = format!("{NEVER_RESTARTS}, placement: {{constraints: [node.hostname==db1]}}");
     let data = "OWN:/var/lib/postgresql/data";
     for (program, is_restarted) in [
@@ -485,7 +499,8 @@ fn a_patch_restarts_no_unknown_image_that_is_likely_a_database() {
         ("app, ports: [1433]", false),
         // This publisher keeps the data elsewhere.
         ("bitnami/postgresql, ports: [80], volumes: ['DATA']", false),
-        ("app, ports: [80], environment: [POSTGRES_HOST=db]", true),
+        ("app, ports: [80], environment: [POSTGRES_HOST=db]", false),
+        ("app, ports: [80], build: .", true),
         ("nginx, ports: [5432]", true),
     ] {
         let program = format!("image: {}", program.replace("'DATA'", &format!("'{data}'")));
@@ -494,7 +509,7 @@ fn a_patch_restarts_no_unknown_image_that_is_likely_a_database() {
 
         assert_eq!(patched(&stack) != stack, is_restarted, "{stack}");
         assert_eq!(
-            report.contains("s0 may be a database"),
+            report.contains("The patch leaves a possible fix out"),
             !is_restarted,
             "{report}"
         );
@@ -561,26 +576,37 @@ fn a_patch_moves_a_mount_only_for_a_value_that_is_stated_or_exported() {
 }
 
 #[test]
-fn a_single_fix_keeps_its_edit_and_states_its_risk() {
-    for (program, keys, risk) in [
-        ("image: redis", NEVER_RESTARTS, "no volume holds it"),
-        (
-            "image: nginx, volumes: [/files]",
-            NEVER_RESTARTS,
-            "each new task gets empty",
-        ),
-        (
-            "image: app, volumes: ['OWN:/files']",
-            "replicas: '${COUNT}'",
-            "the unset COUNT",
-        ),
-    ] {
-        let files = [("shop.yml".to_owned(), stack_of(&[(program, keys)]))];
+fn a_single_fix_has_its_edit_unless_it_may_lose_data() {
+    let mistake_of = |program, keys, workloads: &str| {
+        let files = [
+            ("shop.yml".to_owned(), stack_of(&[(program, keys)])),
+            (
+                ".swarmlab.yaml".to_owned(),
+                format!("workloads: {{{workloads}}}"),
+            ),
+        ];
         let view = LintView::of("shop", &files, true).expect("a stack");
-        let mistake = json!(view.findings[0]);
+        json!(view.findings[0])
+    };
 
+    for program in ["image: redis", "image: nginx, volumes: [/files]"] {
+        let mistake = mistake_of(program, NEVER_RESTARTS, "");
+        assert_eq!(mistake["fixed_files"], json!({}), "{mistake}");
+        assert_eq!(
+            mistake["untested"]["text"],
+            "once the data of s0 is in a named volume or may be lost, restart s0 whenever it ends"
+        );
+
+        let mistake = mistake_of(program, NEVER_RESTARTS, "s0: keeps-nothing");
         assert!(mistake["fixed_files"]["shop.yml"].is_string(), "{mistake}");
-        let fix = mistake["finding"]["review"]["change"].to_string();
-        assert!(fix.contains(risk), "{fix}");
     }
+
+    let mistake = mistake_of(
+        "image: app, volumes: ['OWN:/files']",
+        "replicas: '${COUNT}'",
+        "",
+    );
+    assert!(mistake["fixed_files"]["shop.yml"].is_string(), "{mistake}");
+    let fix = mistake["finding"]["review"]["change"].to_string();
+    assert!(fix.contains("the unset COUNT"), "{fix}");
 }

@@ -398,7 +398,7 @@ fn the_last_line_is_no_plain_success_with_a_known_fault() {
         ),
         (
             "late.yml",
-            "services: {web: {image: a, healthcheck: {test: 'true', interval: 20m}}}",
+            "services: {web: {image: a, build: ., healthcheck: {test: 'true', interval: 20m}}}",
         ),
         ("web.yml", published),
         ("new.yml", &published.replace(":1", ":2")),

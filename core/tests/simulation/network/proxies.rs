@@ -471,7 +471,7 @@ fn a_maintenance_reports_each_route_and_each_global_service_that_is_out() {
     expect![[r#"
         shop.example.com: [
             "260 found no node that answered on the published port",
-            "6 arrived while no task accepted connections (run more replicas, on several nodes)",
+            "6 arrived while no task accepted connections (if the service keeps nothing, run more replicas on several nodes)",
             "3 went to a node that was down or cut off",
             "2 went to a node whose engine was down, had just started or had left the swarm",
             "shop.example.com: 404 for 15s, because shop_web had no serving task",
@@ -480,7 +480,7 @@ fn a_maintenance_reports_each_route_and_each_global_service_that_is_out() {
         ]
         edge:81: [
             "250 found no node that answered on the published port",
-            "5 arrived while no task accepted connections (run more replicas, on several nodes)",
+            "5 arrived while no task accepted connections (if the service keeps nothing, run more replicas on several nodes)",
             "2 went to a task that was shutting down",
         ]
     "#]].assert_eq(&told);

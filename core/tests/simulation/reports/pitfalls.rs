@@ -73,7 +73,7 @@ fn two_tasks_of_a_slot_run_at_once() {
         &web.replace("GRACE", "5m"),
         &expect![[r#"
             ! web: web.1 ran twice at once. Its old process had 5m0s to stop, but SwarmKit starts the new task after a minute at the latest
-              → `docker service update --stop-grace-period 1m web` ends the old process in time, or let it exit sooner on SIGTERM
+              → if web keeps nothing in memory or on disk, `docker service update --stop-grace-period 1m web` ends the old process in time, or let it exit sooner on SIGTERM
         "#]],
     );
     check(100, &web.replace("GRACE", "50s"), &expect![""]);
@@ -88,7 +88,7 @@ fn a_limit_of_restarts_that_is_never_reached() {
         &web.replace("WINDOW", "4s"),
         &expect![[r#"
             ! web: web.1 is restarted indefinitely. With a restart delay of 5s, the limit of 2 attempts in 4s is never reached
-              → `docker service update --restart-window 0s web` counts every attempt
+              → if web keeps nothing in memory or on disk, `docker service update --restart-window 0s web` counts every attempt
         "#]],
     );
     check(
@@ -196,7 +196,7 @@ steps:
         let failures = views[0].failures.iter().map(ToString::to_string);
         failures.collect::<Vec<_>>().join("\n")
     };
-    expect!["57 arrived while no task accepted connections (run more replicas, on several nodes)"]
+    expect!["57 arrived while no task accepted connections (if the service keeps nothing, run more replicas on several nodes)"]
         .assert_eq(&told("docker node update --availability drain worker1"));
-    expect!["58 arrived while no task accepted connections (run more replicas, or use `--update-order start-first`)"].assert_eq(&told("docker service update -d --force web"));
+    expect!["58 arrived while no task accepted connections (if the service keeps nothing, run more replicas or use `--update-order start-first`)"].assert_eq(&told("docker service update -d --force web"));
 }

@@ -200,7 +200,7 @@ fn tasks_that_are_given_up() {
             ! web: web.2 is not replaced, because the restart condition is none
               → `docker service update --force web` starts them again
             ! all: all.worker2 is not replaced, because the restart condition is none
-              → `docker service update --force all` starts them again
+              → if all keeps nothing in memory or on disk, `docker service update --force all` starts them again
             ! done: done.1 is not replaced, because the restart condition is on-failure
               → `docker service update --force done` starts them again
         "#]],

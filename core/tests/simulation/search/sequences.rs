@@ -204,15 +204,12 @@ operations: {only: [outage manager2]}";
 
 #[test]
 fn it_says_so_if_no_remedy_helps() {
-    let pinned = WEB.replace(
-        "--replicas 4",
-        "--constraint node.hostname==w1 --mount target=/data",
-    );
+    let pinned = WEB.replace("--replicas 4", "--constraint node.hostname==w1");
     let findings = search(&pinned, &SequenceSearch::new(1).only_expected());
     expect![[r#"
         Search for sequences of operations
 
-        ✗ 1 of 1 requirements break. The search played 9 directed runs (a sample of placements and timings)
+        ✗ 1 of 1 requirements break. The search played 11 directed runs (a sample of placements and timings)
         and 0 random runs
 
           ✗ `web: serving at least 1` does not hold
@@ -224,11 +221,11 @@ fn it_says_so_if_no_remedy_helps() {
                 available for new tasks; scheduling constraints not satisfied on 1 node)"
               900ms until web.1 had started on w1
               → No fix was found. Tried: update web after each maintenance and outage (`maintain w1` still
-                breaks it, or that update does).
+                breaks it, or that update does); run 2 replicas of web; add a worker like w1.
 
-        The search has ended after 9 runs, because every requirement was broken. Its operations: maintain
-        w1, w2, new-node; outage m, w1, w2, new-node; update web; rollback web; join new-node. A node is
-        drained or down for 1m0s.
+        The search has ended after 11 runs, because every requirement was broken. Its operations: maintain
+        w1, w2, new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node;
+        grow web. A node is drained or down for 1m0s.
     "#]].assert_eq(&findings.to_string());
 }
 

@@ -68,7 +68,7 @@ fn a_route_is_asked_if_a_turn_ends_its_tasks_on_other_nodes() {
     expect![[r#"
         web:80: 9208 of 10104
           9200 found no node that answered on the published port
-          8 arrived while no task accepted connections (run more replicas, on several nodes)
+          8 arrived while no task accepted connections (if the service keeps nothing, run more replicas on several nodes)
         by turn: [9, 9217, 26]
     "#]]
     .assert_eq(&maintained(flags, ""));
