@@ -8,3 +8,4 @@ steps:
   - run: docker service create -d --name web -p 80:80 shop
   - {at: 10s, run: docker service update -d --force web}
   - {at: 30s, crash: worker1}
+workloads: {web: keeps-nothing}
