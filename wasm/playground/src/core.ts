@@ -38,7 +38,7 @@ export interface Advice {
   adds: string[] | null;
   /** What has to be true of the application for the change to be safe. */
   assumes: string | null;
-  /** The command that makes the change, including any preparation. Absent if the change adds nodes, or if `may_lose_data` is set. */
+  /** The command that makes the change, including any preparation. Absent if the change adds nodes, or if typing it may lose data. */
   command: string | null;
   /** What the change requires, and what it makes worse. */
   costs: string[];
