@@ -19,7 +19,7 @@ use crate::base::diagnostic::{Code, Diagnostics};
 use crate::base::mask::ValueMask;
 use crate::base::yaml::{NodeRef, YamlDocument};
 use crate::state::chance::{ChoiceList, JoinOrder};
-use crate::state::context::{ServiceOverrides, SharedPaths, ValueDigests};
+use crate::state::context::{ServiceOverrides, SharedPaths, ValueDigests, Workloads};
 use crate::state::engine::ImageMemory;
 use crate::state::model::{NodeRole, SpecEdit};
 
@@ -64,6 +64,8 @@ pub struct ParsedScenario {
     pub(crate) shared_paths: SharedPaths,
     /// The key `cluster.digests`.
     pub(crate) digests: Arc<ValueDigests>,
+    /// The key `workloads`.
+    pub(crate) workloads: Workloads,
     /// Changes to the services with these names, with which a remedy is tested. No file has them.
     pub(crate) edits: Vec<(String, SpecEdit)>,
     /// What reports about it hide. No file has it.

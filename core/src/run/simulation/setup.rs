@@ -78,6 +78,7 @@ pub(super) fn build_stage(
     swarm.set_image_memory(image_memory(scenario));
     swarm.kernel.shared_paths = scenario.shared_paths.clone();
     swarm.kernel.digests = Arc::clone(&scenario.digests);
+    swarm.kernel.workloads = scenario.workloads.clone();
 
     // The nodes come before their managers, and those before the services that they schedule.
     let nodes = create_cluster(&mut swarm, scenario, prepared);

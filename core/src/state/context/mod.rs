@@ -16,6 +16,7 @@ mod settings;
 mod shared_paths;
 mod state_facts;
 mod value_digests;
+mod workloads;
 
 pub use changed::Changed;
 pub(crate) use changed::{ChangedObjects, ContainerNews};
@@ -32,6 +33,9 @@ pub use record::{RaftStep, Record, RecordKind, Trace};
 pub use settings::{Amendment, Components, Settings, Ties};
 pub(crate) use shared_paths::{SharedPaths, is_within};
 pub(crate) use value_digests::ValueDigests;
+#[cfg(feature = "schema")]
+pub(crate) use workloads::WorkloadsSchema;
+pub(crate) use workloads::{StackFileSigns, WorkloadTrait, Workloads, name_in_stack};
 
 use std::sync::Arc;
 
@@ -100,6 +104,8 @@ pub struct Context {
     pub(crate) shared_paths: SharedPaths,
     /// The digests of the values that the placeholders in specs and configs stand for.
     pub(crate) digests: Arc<ValueDigests>,
+    /// What the owners state of their services. Only findings and advice depend on it.
+    pub(crate) workloads: Workloads,
     /// The ports of machines.
     pub ports: HostPorts,
     /// Recent changes of the store, for `docker events`.
@@ -119,6 +125,8 @@ pub struct Context {
     pub(crate) incidents: Incidents,
     /// The `depends_on` of each deployed service. A swarm ignores it, so only reports read it.
     pub(crate) dependencies: Arc<BTreeMap<String, Vec<String>>>,
+    /// What the stack files show of the deployed services, by name. Only advice depends on it.
+    pub(crate) stack_file_signs: Arc<BTreeMap<String, StackFileSigns>>,
     /// What the snapshot of a real cluster has shown.
     pub(crate) observed: Arc<Observed>,
     /// What the run has used of its budget.
@@ -196,6 +204,7 @@ impl Context {
             image_memory: Arc::default(),
             shared_paths: SharedPaths::default(),
             digests: Arc::default(),
+            workloads: Workloads::default(),
             ports: HostPorts::default(),
             recent: RecentChanges::default(),
             changed: Changed::default(),
@@ -206,6 +215,7 @@ impl Context {
             incidents: Incidents::default(),
             fault_events: Arc::default(),
             dependencies: Arc::default(),
+            stack_file_signs: Arc::default(),
             observed: Arc::default(),
             meter: Meter::default(),
             container_news: ContainerNews::default(),

@@ -37,6 +37,8 @@ impl HasStateFacts for Context {
             image_memory: _,
             shared_paths: _,
             digests: _,
+            workloads: _,
+            stack_file_signs: _,
             edits: _,
             mask: _,
             overrides: _,

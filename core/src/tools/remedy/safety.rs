@@ -5,13 +5,36 @@
 
 use std::sync::Arc;
 
-use super::restart::{RestartRisk, has_paused_node, may_have_data_on_node, risk_of_losing};
+use super::probe::any_update_replaces_tasks;
+use super::restart::has_paused_node;
 use super::{RemedyChange, TrialCluster};
 use crate::base::collections::FlatSet;
+use crate::state::engine::WellKnownImage;
 use crate::state::model::{Service, ServiceSpec, SpecEdit, SpecRepair, TaskSpec};
-use crate::swarm::ServiceStatus;
+use crate::state::registry::lacked_program;
 use crate::swarm::local_data::{has_local_data, is_written_storage};
-use crate::tools::rehearse::replicas;
+use crate::swarm::restart_risk::{RestartRisk, needs_its_node, risk_of_losing};
+use crate::swarm::{ServiceStatus, Swarm};
+use crate::tools::rehearse::{replicas, restarting_services, unsaved_data};
+
+/// The ways in which a change may lose data by restarting its service.
+#[derive(Clone)]
+pub(super) struct ChangeRisks {
+    /// The risks of the change as the report tells the owner to make it.
+    pub(super) of_advice: Vec<RestartRisk>,
+    /// The risks of its docker command, which can restart a service that a deployment does not.
+    pub(super) of_command: Vec<RestartRisk>,
+}
+
+impl ChangeRisks {
+    /// Returns the risks that are left once the service is pinned to its node.
+    pub(super) fn after_pin(mut self) -> Self {
+        for risks in [&mut self.of_advice, &mut self.of_command] {
+            risks.retain(|it| !matches!(it, RestartRisk::Unpinned | RestartRisk::DoubtfulPin));
+        }
+        self
+    }
+}
 
 impl TrialCluster<'_> {
     /// Whether a change of placement or mounts can take a running task away from its data, or give
@@ -95,22 +118,87 @@ impl TrialCluster<'_> {
         removes_tasks || self.replaces_tasks(change) || self.excludes_nodes(change)
     }
 
-    /// Returns the ways in which a change may lose data by stopping tasks of its service.
-    pub(super) fn restart_risks(&self, change: &RemedyChange) -> Vec<RestartRisk> {
-        let Some(running) = change.service().and_then(|it| self.running(it)) else {
+    /// Returns the ways in which a change may lose data when it is deployed with a stack file.
+    pub(super) fn risks_of_deploying(&self, change: &RemedyChange) -> Vec<RestartRisk> {
+        if self.stops_tasks(change) {
+            self.risks_of_stopping(change)
+        } else {
+            Vec::new()
+        }
+    }
+
+    pub(super) fn risks(&self, change: &RemedyChange) -> ChangeRisks {
+        let of_command = self.risks_of_command(change);
+        // A new placement takes a forced update, also after a deployment.
+        let of_advice = if self.input.takes_settings() || change.moves_tasks() {
+            of_command.clone()
+        } else {
+            self.risks_of_deploying(change)
+        };
+        ChangeRisks {
+            of_advice,
+            of_command,
+        }
+    }
+
+    /// Returns the ways in which a change may lose data when its command is typed.
+    pub(super) fn risks_of_command(&self, change: &RemedyChange) -> Vec<RestartRisk> {
+        let Some(running) = change.updated_service().and_then(|name| self.running(name)) else {
             return Vec::new();
         };
-        if !self.stops_tasks(change) {
+        let mut risks = match change {
+            RemedyChange::ForcedUpdate(_) => {
+                let losing = self.risk_of_losing(running);
+                return losing
+                    .into_iter()
+                    .chain(self.risk_of_leaving(running))
+                    .collect();
+            }
+            RemedyChange::Pin { .. } => Vec::from_iter(self.risk_of_losing(running)),
+            _ => self.risks_of_stopping(change),
+        };
+
+        // The last test takes a run, so it is only made if something is at stake.
+        let is_harmless = risks.is_empty()
+            || !change.moves_tasks()
+                && !self.stops_tasks(change)
+                && !any_update_replaces_tasks(self.settled, running.name());
+        if is_harmless {
+            risks.clear();
+        }
+        risks
+    }
+
+    fn risks_of_stopping(&self, change: &RemedyChange) -> Vec<RestartRisk> {
+        let Some((running, changed)) = self.versions(change) else {
+            return Vec::new();
+        };
+        if has_never_started(running) && !has_never_started(&changed) {
             return Vec::new();
         }
 
         let leaving = if self.excludes_nodes(change) {
-            may_have_data_on_node(running, &self.swarm().kernel.shared_paths)
-                .then_some(RestartRisk::Unpinned)
+            needs_its_node(&self.swarm().kernel, running).then_some(RestartRisk::Unpinned)
         } else {
             self.risk_of_leaving(running)
         };
-        risk_of_losing(running).into_iter().chain(leaving).collect()
+        let losing = self.risk_of_losing(running);
+        losing.into_iter().chain(leaving).collect()
+    }
+
+    /// Returns why a new task may lack what a task that runs now has in its container.
+    fn risk_of_losing(&self, running: &Service) -> Option<RestartRisk> {
+        let risk = risk_of_losing(&self.swarm().kernel, running)?;
+
+        // A task that finds no room in the simulation may have got a node before it was paused.
+        let swarm = self.running_swarm();
+        let mut tasks = swarm.kernel.store.tasks_of_service(running.id);
+        let has_started = tasks.any(|it| it.node_id.is_some()) || has_paused_node(swarm, running);
+
+        let restarts_anyway = risk == RestartRisk::UnknownData
+            && std::ptr::eq(swarm, self.swarm())
+            && restarting_services(self.settled).contains(&running.id);
+        (has_started && !restarts_anyway).then_some(risk)
     }
 
     /// Returns how many tasks of a service may run now. Those that find no room in the simulation
@@ -126,14 +214,18 @@ impl TrialCluster<'_> {
 
     /// Returns a service as it runs when the owner applies a fix.
     pub(super) fn running(&self, name: &str) -> Option<&Service> {
+        let store = &self.running_swarm().kernel.store;
+        store.service_by_name(name).map(|it| &**it)
+    }
+
+    fn running_swarm(&self) -> &Swarm {
         // A plan on an empty cluster does not know what runs, so the files may be deployed already.
         let has_services = self.before.kernel.store.services().next().is_some();
-        let swarm = if has_services {
+        if has_services {
             self.before
         } else {
             self.swarm()
-        };
-        swarm.kernel.store.service_by_name(name).map(|it| &**it)
+        }
     }
 
     /// Returns the service whose spec a change edits, as it runs and with the change.
@@ -161,6 +253,21 @@ impl TrialCluster<'_> {
             .flat_map(|other| written_sources(other))
             .any(|source| written_sources(service).any(|it| it == source))
     }
+}
+
+/// Whether a well-known database cannot have started with its spec, and so has written nothing.
+fn has_never_started(service: &Service) -> bool {
+    let container = &service.spec.task.container;
+    let Some(image) = WellKnownImage::of(container.origin()) else {
+        return false;
+    };
+    if image.stale_mount(container).is_some_and(|it| it.is_certain) {
+        return true;
+    }
+
+    // With a volume, it may have been set up earlier, and then needs no password.
+    let lacks_something = image.lacking(container).is_some() || lacked_program(container).is_some();
+    lacks_something && unsaved_data(service).is_some_and(|it| it.is_certain)
 }
 
 fn written_sources(service: &Service) -> impl Iterator<Item = &String> {

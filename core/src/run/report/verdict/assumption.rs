@@ -229,6 +229,9 @@ assumptions! {
     SavedValue "saved-value",
         "these variables have changed; the cluster's file has only placeholders for their values",
         "an import, or `--save` with `--show-values`";
+    UnknownData "unknown-data",
+        "these services keep nothing that a new task would miss; the script of `maintain` stops before it replaces one",
+        "`keeps-nothing` or `keeps-data` under `workloads`, in .swarmlab.yaml or in the scenario";
 }
 
 impl AssumptionKind {
