@@ -329,7 +329,8 @@ proxy_pass http://app:8080;
         proxy_set_header Authorization "placeholder-5";
         proxy_set_header X-Api-Key $http_x_api_key;
         proxy_pass http://app:8080;
-    "#]].assert_eq(&replaced.files["site.conf"]);
+    "#]]
+    .assert_eq(&replaced.files["site.conf"]);
 }
 
 #[test]

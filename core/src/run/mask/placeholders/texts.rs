@@ -82,7 +82,7 @@ impl<'a> OriginEditor<'a> {
     fn edit_section(&mut self, key: &str, section: &mut Value) {
         each_text(section, key, &mut |name, text| match key {
             "environment" => {
-                self.edit_variable(name, text, self.written.origin_of_variable(name, text))
+                self.edit_variable(name, text, self.written.origin_of_variable(name, text));
             }
             "files" => self.edit_file(name, text, self.written.origin_of_file(text)),
             _ => self.edit_line(text),
