@@ -18,6 +18,14 @@ const CONFIGURATION_ENDINGS: &str = "Caddyfile cfg cnf conf crt d env hcl htpass
 /// Words in the paths at which proxies store the certificates that they have obtained.
 const CERTIFICATE_STORE_WORDS: [&str; 2] = ["acme", "letsencrypt"];
 
+/// The variables whose values say whether Grafana or Elasticsearch keeps data of its own.
+pub(crate) const DATA_SETTINGS: [&str; 4] = [
+    "GF_DATABASE_TYPE",
+    "GF_DATABASE_URL",
+    "node.data",
+    "node.roles",
+];
+
 /// What a spec shows about the worth of some data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DataKind {
@@ -198,12 +206,13 @@ fn may_hold_data(mount: &Mount) -> bool {
 
 /// Whether a container runs the image's server, and its variables leave the data with that server.
 fn keeps_data(image: &WellKnownImage, container: &ContainerSpec) -> bool {
-    let has_outside_database = ["GF_DATABASE_TYPE", "GF_DATABASE_URL"]
+    let [database_type, database_url, has_data, roles] =
+        DATA_SETTINGS.map(|name| variable(container, name));
+    let has_outside_database = [database_type, database_url]
         .iter()
-        .filter_map(|name| variable(container, name))
+        .flatten()
         .any(|it| !it.is_empty() && !it.starts_with("sqlite"));
-    let lacks_data_role = variable(container, "node.data") == Some("false")
-        || variable(container, "node.roles").is_some_and(|it| !it.contains("data"));
+    let lacks_data_role = has_data == Some("false") || roles.is_some_and(|it| !it.contains("data"));
 
     image.starts_server(container) && !has_outside_database && !lacks_data_role
 }

@@ -197,6 +197,24 @@ fn a_saved_plan_has_placeholders_for_what_came_from_elsewhere() {
 }
 
 #[test]
+fn a_variable_that_the_model_reads_keeps_its_value() {
+    let stack = "services: {a: {image: a, env_file: a.env, volumes: ['./data:/srv/data']}}";
+    let read = "GF_DATABASE_TYPE=sqlite3\nPOSTGRES_HOST_AUTH_METHOD=trust\nPGDATA=/srv/pg\n\
+                TRAEFIK_API=other\nSLOT={{.Task.Slot}}\nFOLDER=/srv/data/one\n";
+    let project = OwnedProject::of(
+        &[
+            ("shop.yml", stack),
+            ("a.env", &format!("{read}HOOK=/srv/x1\n")),
+        ],
+        &[],
+    );
+    project.run("plan shop.yml --save saved.yaml");
+
+    let (saved, _) = ParsedScenario::parse(&project.read("saved.yaml")).expect("a scenario");
+    assert_eq!(saved.files["a.env"], format!("{read}HOOK=placeholder-1\n"));
+}
+
+#[test]
 fn a_plan_against_a_saved_scenario_says_which_values_it_cannot_compare() {
     let project = shop();
     project.run("plan shop.yml --save running.yaml");

@@ -14,6 +14,7 @@ use crate::run::mask::values::{KnownValues, PointedValue, route_parts};
 use crate::run::scenario::{Existing, ParsedScenario};
 use crate::state::context::is_within;
 use crate::state::engine::WellKnownImage;
+use crate::swarm::container_data::DATA_SETTINGS;
 
 /// The folder in which a dry run finds the files that only go with a scenario.
 const FURTHER_FOLDER: &str = "/further";
@@ -279,6 +280,7 @@ impl ValueUses {
         let is_read = name.starts_with("TRAEFIK_")
             || value.contains("{{")
             || is_mounted_path
+            || DATA_SETTINGS.contains(&name)
             || WellKnownImage::any_reads(name, value);
 
         if is_read {
