@@ -21,7 +21,7 @@ cluster:
   services:
   - Name: web
     Mode: {Replicated: {Replicas: 2}}
-    TaskTemplate: {ContainerSpec: {Image: "nginx:1.27"}}
+    TaskTemplate: {ContainerSpec: {Image: "nginx:1.27", Env: [API_TOKEN=placeholder-1]}}
   tasks: {web: [small1, small2]}
   snapshot: {taken_at: 2026-01-31T09:00:00Z}
   digests: {salt: 5d41402a, values: {placeholder-1: 7c4a8d09}}

@@ -401,7 +401,7 @@ fn top_level_keys_are_validated() {
               |
             5 | services: {}
               | ^^^^^^^^
-              = help: expected `version`, `title`, `description`, `seed`, `ties`, `until`, `cluster`, `timing`, `images`, `well_known_images`, `files`, `environment`, `calls`, `traffic`, `steps`, `lesson` and 9 more
+              = help: expected `version`, `title`, `description`, `seed`, `ties`, `until`, `cluster`, `timing`, `images`, `well_known_images`, `files`, `environment`, `calls`, `workloads`, `traffic`, `steps` and 10 more
 
             s.yaml:6:1: error[E0003]: unknown key `expects`
               |
