@@ -160,7 +160,32 @@ pub(super) fn has_stateless_image(container: &ContainerSpec) -> bool {
         || container.env.iter().any(|entry| entry.contains("_ACME_"));
 
     let image = WellKnownImage::of(container.origin());
-    image.is_some_and(|it| it.role == Some(ImageRole::Stateless)) && !obtains_certificates
+    image.is_some_and(|it| it.role == Some(ImageRole::Stateless))
+        && !obtains_certificates
+        && !has_unread_traefik_settings(container)
+}
+
+/// Whether Traefik takes its options from a file, in which it may be told to obtain certificates.
+fn has_unread_traefik_settings(container: &ContainerSpec) -> bool {
+    let files = container
+        .runtime
+        .configs
+        .iter()
+        .chain(&container.runtime.secrets);
+    let mounts = container.mounts.iter().map(|it| &it.target);
+    let mut targets = files.map(|it| &it.target).chain(mounts);
+
+    let is_settings = |path: &String| {
+        let name = path
+            .trim_end_matches('/')
+            .rsplit('/')
+            .next()
+            .unwrap_or_default();
+        name.split('.').next() == Some("traefik")
+    };
+    let names_file = |word: &String| word.to_ascii_lowercase().starts_with("--configfile");
+    image_name(container.origin()) == "traefik"
+        && (targets.any(is_settings) || container.args.iter().any(names_file))
 }
 
 /// Whether a container may write data to a mount. A `tmpfs`, a system path and a file of settings

@@ -26,6 +26,8 @@ pub(crate) enum RestartRisk {
     VolumeOfTask,
     /// The spec does not show whether a mount holds the data.
     DoubtfulVolume,
+    /// The program names its data after the hostname, and each task gets another.
+    NewHostname,
     /// Nothing shows whether the service keeps anything.
     UnknownData,
     Unpinned,
@@ -46,6 +48,11 @@ impl RestartRisk {
             }
             Self::DoubtfulVolume => {
                 format!("{service} loses its data, unless its mount really holds it")
+            }
+            Self::NewHostname => {
+                format!(
+                    "{service} starts empty, since it names its data after a hostname that changes"
+                )
             }
             Self::UnknownData => format!(
                 "{service} may lose what it keeps. If it keeps nothing, state `keeps-nothing` for \
@@ -68,6 +75,7 @@ impl RestartRisk {
         match self {
             Self::NoVolume | Self::VolumeOfTask => message::once_data_is_saved(service),
             Self::DoubtfulVolume => message::if_mount_holds_data(service),
+            Self::NewHostname => message::once_hostname_is_fixed(service),
             Self::UnknownData => message::if_nothing_is_kept(service),
             Self::Unpinned => message::once_pinned(service),
             Self::DoubtfulPin => message::if_one_node_fits(service),
@@ -155,10 +163,18 @@ fn risk_to_data_directory(
         Some(mount) if fits_only_new_versions(mount, image, container) => {
             Some(RestartRisk::DoubtfulVolume)
         }
+        Some(_) if saves_nothing(container) => Some(RestartRisk::DoubtfulVolume),
+        Some(_) if image.renames_data(container) => Some(RestartRisk::NewHostname),
         Some(_) => None,
         None if container.mounts.iter().all(|it| it.read_only) => Some(RestartRisk::NoVolume),
         None => Some(RestartRisk::DoubtfulVolume),
     }
+}
+
+/// Whether the options of Redis keep all its data in memory, so that a volume stays empty.
+fn saves_nothing(container: &ContainerSpec) -> bool {
+    let has_option = |option: [&str; 2]| container.args.windows(2).any(|words| words == option);
+    has_option(["--save", ""]) && !has_option(["--appendonly", "yes"])
 }
 
 /// Whether the tag of a database hides its version, and an older one would keep its data in an
@@ -194,11 +210,12 @@ fn risk_without_known_directory(context: &Context, service: &Service) -> Option<
     if is_database {
         return Some(RestartRisk::DoubtfulVolume);
     }
-    if data_mounts.iter().any(|mount| !is_side_folder(mount)) {
+    let may_hold_all = |mount: &&Mount| !is_side_folder(mount) && !is_within(&mount.target, "/etc");
+    if data_mounts.iter().any(may_hold_all) {
         return None;
     }
 
-    // A mount for logs says nothing about the rest of the container.
+    // A mount for logs or settings says nothing about the rest of the container.
     let keeps_more = is_named_as_store(service) || stated_data(context, service).is_some();
     let is_replaceable = has_stateless_image(container) || has_replaceable_tasks(context, service);
     (keeps_more || !is_replaceable).then_some(RestartRisk::DoubtfulVolume)

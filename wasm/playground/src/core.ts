@@ -2321,6 +2321,9 @@ export interface MessageArgs {
   /** The condition for the restart of a service that may run on a paused node.
    * @example once the node of {service} is no longer paused */
   "finding.once_node_is_active": { service: string };
+  /** The condition for the restart of a service that names its data after its hostname.
+   * @example once {service} has the `hostname` under which it wrote its data */
+  "finding.once_hostname_is_fixed": { service: string };
   /** The question that decides whether a single replica may get a second one.
    * @example does {service} keep anything in memory or on disk? If not, state `keeps-nothing` for it under `workloads`, and `check` tests two replicas */
   "finding.ask_what_is_kept": { service: string };
@@ -5373,6 +5376,7 @@ type LaterMessageCode =
   | "finding.once_pinned"
   | "finding.if_one_node_fits"
   | "finding.once_node_is_active"
+  | "finding.once_hostname_is_fixed"
   | "finding.ask_what_is_kept"
   | "finding.follow_volume"
   | "finding.copy_data_first"

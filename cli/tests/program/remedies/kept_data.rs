@@ -44,6 +44,11 @@ fn the_data_column_says_none_only_with_evidence() {
             "",
             "unknown",
         ),
+        (
+            "edge: {image: traefik, volumes: ['./t.yml:/etc/traefik/traefik.yml:ro']}",
+            "",
+            "unknown",
+        ),
         ("ci: {image: jenkins/jenkins}", "", "unknown"),
         ("api: {image: example/api, build: .}", "", "unknown"),
         ("api: {image: example/api, tmpfs: [/tmp]}", "", "unknown"),
@@ -90,6 +95,23 @@ fn the_patch_restarts_a_service_only_with_evidence() {
         ("image: example/app, volumes: ['data:/data']", "", true),
         (
             "image: example/app, volumes: ['data:/var/log/app']",
+            "",
+            false,
+        ),
+        ("image: example/app, volumes: ['data:/etc/app']", "", false),
+        (
+            "image: rabbitmq, volumes: ['data:/var/lib/rabbitmq']",
+            "",
+            false,
+        ),
+        (
+            "image: rabbitmq, hostname: queue, volumes: ['data:/var/lib/rabbitmq']",
+            "",
+            true,
+        ),
+        ("image: redis, volumes: ['data:/data']", "", true),
+        (
+            "image: redis, command: [--save, ''], volumes: ['data:/data']",
             "",
             false,
         ),

@@ -54,6 +54,7 @@ struct WellKnownFile {
     newest: Vec<u32>,
     tools: String,
     executes_options: bool,
+    named_after_host: Option<String>,
     moved: Option<MovedData>,
     typical: Option<TypicalFile>,
 }
@@ -181,6 +182,7 @@ pub(crate) struct WellKnownImage {
     newest: &'static [u32],
     tools: &'static str,
     executes_options: bool,
+    named_after_host: Option<&'static str>,
     moved: Option<&'static MovedData>,
     /// The variables of which one has to be set.
     pub(crate) needs: &'static [String],
@@ -214,6 +216,7 @@ impl WellKnownImage {
             newest: &file.newest,
             tools: &file.tools,
             executes_options: file.executes_options,
+            named_after_host: file.named_after_host.as_deref(),
             moved: file.moved.as_ref(),
             entrypoint: file.entrypoint.iter().map(String::as_str).collect(),
             command: file.command.iter().map(String::as_str).collect(),
@@ -323,6 +326,20 @@ impl WellKnownImage {
     /// Returns the variable that names another data directory.
     pub(crate) fn data_variable(&self) -> Option<&'static str> {
         self.moved.map(|it| it.variable.as_str())
+    }
+
+    /// Whether each task of a service names its data anew, because the name follows its hostname.
+    pub(crate) fn renames_data(&self, container: &ContainerSpec) -> bool {
+        let Some(variable) = self.named_after_host else {
+            return false;
+        };
+
+        let names_data = |entry: &String| entry.split('=').next() == Some(variable);
+        let hostname = &container.hostname;
+        let is_of_task = [".Task.ID", ".Task.Name"]
+            .iter()
+            .any(|it| hostname.contains(it));
+        (hostname.is_empty() || is_of_task) && !container.env.iter().any(names_data)
     }
 
     /// Where a container keeps its data.

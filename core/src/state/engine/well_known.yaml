@@ -10,6 +10,7 @@
 # newest               the last version that a closed lesson can pull
 # tools                programs that come with the server
 # executes_options     its entrypoint takes even `--option` for a program
+# named_after_host     it names its data after the container's hostname, unless this variable gives another name
 # moved                `from` this major version, the data is in the volume `to`. With a mount at the old place, it exits
 #                      unless `variable` is set. That takes effect as `typical` does
 # typical              takes effect only with `well_known_images: true`, and is a notice otherwise:
@@ -168,6 +169,7 @@ rabbitmq:
   entrypoint: [docker-entrypoint.sh]
   command: [rabbitmq-server]
   volumes: [/var/lib/rabbitmq]
+  named_after_host: RABBITMQ_NODENAME
   typical: {warm_up: 8s, ready: Server startup complete}
 redis:
   role: store

@@ -181,6 +181,9 @@ messages! {
     if_one_node_fits(service: &str) = "if only one node meets the constraints of {service}";
     /// The condition for the restart of a service that may run on a paused node.
     once_node_is_active(service: &str) = "once the node of {service} is no longer paused";
+    /// The condition for the restart of a service that names its data after its hostname.
+    once_hostname_is_fixed(service: &str) =
+        "once {service} has the `hostname` under which it wrote its data";
     /// The question that decides whether a single replica may get a second one.
     ask_what_is_kept(service: &str) =
         "does {service} keep anything in memory or on disk? If not, state `keeps-nothing` for it under `workloads`, and `check` \

@@ -854,6 +854,8 @@ export const ko: Wording<OwnCode> = {
   "finding.once_pinned": ({ service }) => `${service} 서비스를 데이터가 있는 노드에 고정했다면`,
   "finding.if_one_node_fits": ({ service }) => `${service}의 제약 조건을 만족하는 노드가 하나뿐이라면`,
   "finding.once_node_is_active": ({ service }) => `${service}의 노드가 더 이상 일시 중지 상태가 아니라면`,
+  "finding.once_hostname_is_fixed": ({ service }) =>
+    `${service} 서비스의 ${code("hostname")}을 데이터를 기록할 때의 값으로 고정했다면`,
   "finding.ask_what_is_kept": ({ service }) =>
     `${service} 서비스가 메모리나 디스크에 무언가를 보관하나요? 아니라면 ${code("workloads")}에 ${code("keeps-nothing")}을 적으세요. 그러면 ${code("check")}가 레플리카 둘을 시험합니다`,
   "finding.fails_by_chance": ({ service, count, total, problem }) =>
