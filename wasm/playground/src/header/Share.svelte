@@ -128,6 +128,9 @@
     margin: 0 0 0.5rem;
     overflow-wrap: anywhere;
   }
+  .share :global(button) {
+    margin-bottom: 0.25rem;
+  }
   textarea {
     display: block;
     width: 100%;
