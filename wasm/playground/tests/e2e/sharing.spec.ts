@@ -26,7 +26,7 @@ test("a link has placeholders for credentials, unless its maker asks for the val
   await drop(page, { "a.yml": "services:\n  db:\n    environment:\n      api_key: plum3\n    image: redis\n" });
   await type(page, "docker service create --detach --name db -e POSTGRES_PASSWORD=hunter2 -e MODE=live postgres");
   await page.getByRole("button", { name: "Share" }).click();
-  await expect(page.getByRole("note")).toHaveText(
+  await expect(page.locator(".share").getByRole("note")).toHaveText(
     "Placeholders stand for the secret values of api_key, POSTGRES_PASSWORD.",
   );
   const { yaml } = await copiedLink(page);
@@ -39,7 +39,7 @@ test("a link has placeholders for credentials, unless its maker asks for the val
 
   await page.getByRole("button", { name: "Copy it with the values" }).click();
   await expect.poll(async () => (await copiedLink(page)).yaml).toContain("hunter2");
-  await expect(page.getByRole("note")).toContainText("Everyone who gets it can read the values");
+  await expect(page.locator(".share").getByRole("note")).toContainText("Everyone who gets it can read the values");
 });
 
 test("the link to a stack has none of the values in its files", async ({ page }) => {
@@ -51,7 +51,7 @@ test("the link to a stack has none of the values in its files", async ({ page })
     "web.env": "LICENCE=plum3\n",
     "key.txt": "quince and\nfig\n",
   });
-  await expect(page.locator(".review")).toContainText("web");
+  await expect(page.locator(".review")).toContainText("Findings");
   await page.getByRole("button", { name: "Share" }).click();
 
   const shared = JSON.stringify(await copiedLink(page));
