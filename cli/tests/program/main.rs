@@ -54,7 +54,12 @@ fn decode_output(output: Output) -> (String, String, Option<i32>) {
 
 /// Runs the program with a text on its standard input.
 fn run(arguments: &[&str], input: &str) -> (String, String, Option<i32>) {
-    let mut child = program(arguments)
+    feed(&mut program(arguments), input)
+}
+
+/// Runs a prepared command with a text on its standard input.
+fn feed(command: &mut Command, input: &str) -> (String, String, Option<i32>) {
+    let mut child = command
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())

@@ -1,6 +1,5 @@
 //! Placeholders in what the program saves, imports and exports.
 
-use std::io::Write as _;
 use std::process::Stdio;
 
 use expect_test::expect;
@@ -9,7 +8,7 @@ use swarmlab_core::mask::{Audience, PlaceholderRequest, with_placeholders};
 use swarmlab_core::scenario::ParsedScenario;
 use tempfile::TempDir;
 
-use crate::{decode_output, program};
+use crate::{decode_output, feed, program};
 
 const START_TAG: &str = r#"<script type="application/json" id="start-document">"#;
 
@@ -58,21 +57,11 @@ impl OwnedProject {
     }
 
     fn run_with_input(&self, line: &str, input: &str) -> (String, String, Option<i32>) {
-        let mut child = program(&line.split_whitespace().collect::<Vec<_>>())
+        let mut command = program(&line.split_whitespace().collect::<Vec<_>>());
+        command
             .current_dir(&self.folder)
-            .envs(self.variables.clone())
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped())
-            .spawn()
-            .expect("the program starts");
-        // A program that does not read its input has closed it.
-        let _ = child
-            .stdin
-            .take()
-            .expect("an input")
-            .write_all(input.as_bytes());
-        decode_output(child.wait_with_output().expect("the program ends"))
+            .envs(self.variables.clone());
+        feed(&mut command, input)
     }
 
     /// Runs a command that must accept its input. Returns what it says on standard error.
@@ -494,6 +483,22 @@ expect: [{at: end, service: shop_web, running: 1}]  # our promise
     );
     assert_eq!(project.read("cluster.yaml"), first);
     project.run("import inspect.json -o cluster.yaml --redact");
+}
+
+#[test]
+fn a_mistake_beside_the_nodes_does_not_cost_their_paths() {
+    let project = shop();
+    project.import_running_stack();
+
+    let mut file: serde_yaml::Value =
+        serde_yaml::from_str(&project.read("cluster.yaml")).expect("YAML");
+    file["cluster"]["nodes"][0]["paths"] = vec!["/srv/data"].into();
+    file["cluster"]["shared_pathz"] = vec!["/mnt"].into();
+    project.write("cluster.yaml", &serde_yaml::to_string(&file).expect("YAML"));
+
+    let (_, notice, _) = project.run_with_input("import inspect.json -o cluster.yaml --force", "");
+    assert!(notice.contains("to the file: paths of"), "{notice}");
+    assert!(project.read("cluster.yaml").contains("/srv/data"));
 }
 
 #[test]

@@ -26,6 +26,8 @@ const IMPORTED_KEYS: [&str; 11] = [
 pub struct EarlierImport {
     text: String,
     keys: Mapping,
+    /// The source of the earlier nodes and digests.
+    scenario: ParsedScenario,
 }
 
 /// A new import with the additions to an earlier one.
@@ -40,36 +42,34 @@ pub struct MergedImport {
 
 impl EarlierImport {
     /// Reads a file. `None` unless it has a `cluster`. It may have mistakes, such as an expectation
-    /// for a node that is gone.
+    /// for a node that is gone. Only a mistake in an imported key costs the paths of the nodes.
     pub fn read(text: &str) -> Option<Self> {
-        let keys: Mapping = serde_yaml::from_str::<Value>(text)
-            .ok()?
-            .as_mapping()?
-            .clone();
-        keys.get("cluster")?.is_mapping().then(|| Self {
+        let keys = keys_of(text)?;
+        let mut cluster = keys.get("cluster")?.as_mapping()?.clone();
+        cluster.retain(|key, _| is_imported(key));
+        let imported = Mapping::from_iter([("cluster".into(), cluster.into())]);
+
+        let scenario = ParsedScenario::parse(text)
+            .or_else(|_| ParsedScenario::parse(&yaml_of(&imported)))
+            .map(|(scenario, _)| scenario)
+            .unwrap_or_default();
+        Some(Self {
             text: text.to_owned(),
             keys,
+            scenario,
         })
-    }
-
-    /// Reads the cluster alone, since the other keys may have mistakes.
-    fn cluster(&self) -> Option<ParsedScenario> {
-        let cluster = Mapping::from_iter([("cluster".into(), self.keys["cluster"].clone())]);
-        let (scenario, _) = ParsedScenario::parse(&yaml_of(&cluster)).ok()?;
-        Some(scenario)
     }
 
     /// Gives a new import the digests of this one, so that each value keeps its placeholder.
     pub fn pass_digests_to(&self, import: &mut ParsedScenario) {
-        import.digests = self.cluster().unwrap_or_default().digests;
+        import.digests.clone_from(&self.scenario.digests);
     }
 
     /// Gives the nodes of a new import the paths and ports that were stated for them. Returns the
     /// keys that it has kept.
     fn keep_node_keys(&self, import: &mut ParsedScenario) -> Vec<String> {
-        let earlier = self.cluster().unwrap_or_default();
         let mut kept_keys = Vec::new();
-        for node in earlier.scenario.nodes {
+        for node in self.scenario.nodes.iter().cloned() {
             let earlier_key_count = kept_keys.len();
             if !node.paths.is_empty() {
                 kept_keys.push(format!("paths of {}", node.name));
@@ -105,7 +105,7 @@ impl EarlierImport {
             yaml = import.to_yaml();
         }
 
-        let mut new_keys = Self::read(&yaml).map(|it| it.keys).unwrap_or_default();
+        let mut new_keys = keys_of(&yaml).unwrap_or_default();
         let has_settings = has_settings(&new_keys);
         if new_keys.get("title").is_some_and(|it| it == DEFAULT_TITLE)
             && self.keys.contains_key("title")
@@ -164,8 +164,12 @@ impl EarlierImport {
         text += &last_comments;
 
         // A kept key may have an alias for an anchor in one that was written anew.
-        (Self::read(&text)?.keys == *merged).then_some(text)
+        (keys_of(&text)? == *merged).then_some(text)
     }
+}
+
+fn is_imported(cluster_key: &Value) -> bool {
+    IMPORTED_KEYS.iter().any(|it| cluster_key == it)
 }
 
 /// Whether an import has seen the settings of the swarm, which `docker info` shows.
@@ -180,7 +184,7 @@ fn has_settings(import: &Mapping) -> bool {
 fn without_imported(key: &str, mut value: Value, has_settings: bool) -> Option<Value> {
     let is_empty = match (key, &mut value) {
         ("cluster", Value::Mapping(keys)) => {
-            keys.retain(|key, _| !IMPORTED_KEYS.iter().any(|it| key == it));
+            keys.retain(|key, _| !is_imported(key));
             keys.is_empty()
         }
         ("timing", Value::Mapping(keys)) if has_settings => {
@@ -252,6 +256,11 @@ fn key_blocks(text: &str) -> (Vec<KeyBlock>, String) {
         }
     }
     (blocks, comments)
+}
+
+fn keys_of(text: &str) -> Option<Mapping> {
+    let file: Value = serde_yaml::from_str(text).ok()?;
+    file.as_mapping().cloned()
 }
 
 fn yaml_of(keys: &Mapping) -> String {
