@@ -33,7 +33,9 @@ pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode
     arguments.images.set_as_defaults_of(&mut scenario);
 
     let earlier = arguments.output.as_deref().and_then(earlier_import);
-    if let (Some(path), None) = (&arguments.output, &earlier) {
+    if let Some(path) = &arguments.output
+        && earlier.is_none()
+    {
         files::check_replaceable(path, arguments.force)?;
     }
 

@@ -1,6 +1,6 @@
 //! The text that stands for a secret value in a saved or shared scenario, such as `placeholder-3`.
 //!
-//! It needs no quotes in a shell, in YAML or in a URL, so it can stand wherever its value did.
+//! A placeholder needs no quotes in a shell, in YAML or in a URL, so it can stand wherever its value did.
 
 use std::ops::Range;
 

@@ -21,7 +21,7 @@ use crate::{law_case_count, run_in};
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum InContainer {
     Nothing,
-    /// It keeps data, unless it is built or has several replicas.
+    /// The program keeps data, unless it is built or has several replicas.
     Unknown,
     Data,
 }

@@ -370,10 +370,9 @@ impl KnownValue {
         }
 
         let name = written::credential_name(&self.before);
-        let lead = self
-            .before
-            .split_whitespace()
-            .rfind(|it| it.contains(|it| it != '"' && it != '\''));
+        let is_only_quotes = |word: &str| word.trim_matches(['"', '\'']).is_empty();
+        let mut words_before = self.before.split_whitespace();
+        let lead = words_before.rfind(|word| !is_only_quotes(word));
         let is_named = name.starts_with('-') || credentials::is_named_password(name, &value);
         (!written::is_public(name, &self.before, &value)).then(|| PointedValue {
             value,

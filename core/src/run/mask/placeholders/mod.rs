@@ -34,7 +34,7 @@ use crate::state::context::ValueDigests;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Audience {
-    /// Its owner, in a file. The secret values that came from elsewhere are replaced.
+    /// The owner, in a file. The secret values that came from elsewhere are replaced.
     Owner,
     /// The owner of an import. It also gets the digests of the values.
     Importer,
@@ -189,8 +189,9 @@ fn first_digests(scenario: &ParsedScenario) -> ValueDigests {
 
     // The IDs of nodes are random. With a salt from them, a second import changes no line in vain.
     let snapshot = scenario.existing.snapshot.iter();
-    let ids = snapshot.flat_map(|it| it.nodes.values()).map(|it| &*it.id);
-    ValueDigests::for_cluster(ids.min().unwrap_or_default())
+    let nodes = snapshot.flat_map(|snapshot| snapshot.nodes.values());
+    let lowest_id = nodes.map(|node| &*node.id).min();
+    ValueDigests::for_cluster(lowest_id.unwrap_or_default())
 }
 
 /// A scenario as YAML, and what goes with it.

@@ -11,9 +11,9 @@ use crate::docker::compose::FileUse;
 /// Where a text comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Origin {
-    /// The user has written it into a scenario, a stack file or a line.
+    /// The user has written the text into a scenario, a stack file or a line.
     Written,
-    /// It comes from the shell, or from a file that a command reads.
+    /// The text comes from the shell, or from a file that a command reads.
     Elsewhere,
 }
 

@@ -22,13 +22,14 @@ const FURTHER_FOLDER: &str = "/further";
 /// How much a run depends on the value of a variable. The highest of its uses counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum VariableUse {
-    /// A container only gets it.
+    /// A container only gets the value.
     Passed,
-    /// It stands in a command or a label, of which the model reads options, numbers and addresses.
+    /// The value stands in a command or a label, of which the model reads options, numbers and
+    /// addresses.
     Argument,
-    /// The model reads it.
+    /// The model reads the value.
     Read,
-    /// It stands where a credential does.
+    /// The value stands where a credential does.
     Credential,
     /// Docker takes it for an image, a number, a port, a path or a name, or a proxy for a route.
     Name,
@@ -37,11 +38,11 @@ enum VariableUse {
 /// What becomes of the value of a variable from elsewhere.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ValueKind {
-    /// It stays.
+    /// The value stays.
     Name,
-    /// It loses only the credentials in it.
+    /// The value loses only the credentials in it.
     Setting,
-    /// It is replaced, unless the user's own texts have it.
+    /// The value is replaced, unless the user's own texts have it.
     Unread,
     /// It is replaced.
     Credential,
