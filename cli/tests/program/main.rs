@@ -7,6 +7,7 @@ mod privacy;
 mod remedies;
 mod search;
 mod stack_files;
+mod stored;
 mod teaching;
 mod variants;
 

@@ -209,8 +209,8 @@ fn runs_are_streamed_and_survive_ctrl_c() {
 #[test]
 fn a_file_of_the_first_version_is_finished_with_a_warning() {
     for (command, old) in [
-        (SWEEP, include_str!("../stored/sweep-0.1.0.jsonl")),
-        (CHECK, include_str!("../stored/check-0.1.0.jsonl")),
+        (SWEEP, include_str!("sweep-0.1.0.jsonl")),
+        (CHECK, include_str!("check-0.1.0.jsonl")),
     ] {
         let folder = Folder::new();
         folder.write("1", old);
@@ -267,7 +267,7 @@ fn a_file_of_the_first_version_is_finished_with_a_warning() {
 #[test]
 fn a_check_of_the_first_version_is_finished_with_its_own_runs() {
     let folder = Folder::new();
-    let old = include_str!("../stored/check-0.1.0.jsonl");
+    let old = include_str!("check-0.1.0.jsonl");
     let (first, third) = old.split_once('\n').expect("two records");
     folder.write("all", format!("{first}\n"));
     let (report, warning, code) = folder.run(CHECK, "--resume all");
