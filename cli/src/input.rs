@@ -130,7 +130,7 @@ pub(crate) fn exercise(path: &Path, color: Color) -> io::Result<Option<Exercise>
 /// Converts the overrides of the command line into simulation options.
 pub(crate) fn options(overrides: &Overrides) -> Options {
     let ties = overrides.ties.and_then(|ties| {
-        let (option, _setting) = ties.rule().to_override();
+        let (option, _setting) = swarmlab_core::scenario::tie_override(ties.rule());
         option
     });
     Options {
@@ -144,7 +144,7 @@ pub(crate) fn options(overrides: &Overrides) -> Options {
 /// Returns the overrides of the command line that [`options`] has no place for.
 pub(crate) fn settings(overrides: &Overrides) -> Vec<Setting> {
     let ties = overrides.ties.and_then(|ties| {
-        let (_option, setting) = ties.rule().to_override();
+        let (_option, setting) = swarmlab_core::scenario::tie_override(ties.rule());
         setting
     });
     overrides.changes().into_iter().chain(ties).collect()

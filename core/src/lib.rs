@@ -25,8 +25,6 @@ mod run;
 
 mod tools;
 
-mod compat;
-
 // The documented modules. Their paths leave out the layer.
 pub use run::{scenario, simulation};
 pub use state::model;
@@ -121,5 +119,3 @@ pub use {
     },
     tools::{cases, course, explore, import, maintenance, pages, plan, project, sizing},
 };
-
-pub use compat::modules::*;

@@ -70,7 +70,9 @@ impl Lab {
 
         // A tie rule that the options have no place for becomes a setting.
         let tie_rule = source.ties.map(parse_tie_rule).transpose()?;
-        let (ties, ties_setting) = tie_rule.map(TieRule::to_override).unwrap_or_default();
+        let (ties, ties_setting) = tie_rule
+            .map(swarmlab_core::scenario::tie_override)
+            .unwrap_or_default();
         let settings: Vec<Setting> = source
             .settings
             .into_iter()

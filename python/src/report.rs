@@ -46,7 +46,7 @@ impl<T> Masked<T> {
 
 fn contains_value(report: &Document, mask: &ValueMask) -> bool {
     let mut masked = report.clone();
-    mask.document(&mut masked);
+    masked.hide_values(mask);
     masked != *report
 }
 

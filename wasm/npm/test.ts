@@ -24,16 +24,7 @@ assert.throws(() => new Simulation("clutser: {}"), /cluster/);
 // @ts-expect-error: times are BigInt, and the types say so.
 assert.throws(() => run.seekNs(5));
 
-// A message of 0.5 has a type of its own, and the union is small enough for the compiler to spread.
-type AllStayUp = Extract<Json.Message, { code: "answer.all_stay_up" }>;
-const allStayUp: AllStayUp = { code: "answer.all_stay_up", args: {}, text: "all services stay up" };
+// A message can be typed by its code, and the compiler can spread a list of any messages.
+const allStayUp: Json.Message<"answer.all_stay_up"> = { code: "answer.all_stay_up", args: {}, text: "all services stay up" };
 const withAllStayUp = (messages: Json.Message[]) => [...messages, allStayUp];
 assert.deepEqual(withAllStayUp([]), [allStayUp]);
-
-// A retired code still narrows `args`, as it did in the last release that wrote it: here 0.5 and 0.3.
-function retiredArgument(message: Json.Message): string | number | undefined {
-  if (message.code === "experiment.node_is_paused") return message.args.node;
-  return message.code === "experiment.on_nodes" ? message.args.count : undefined;
-}
-const paused: Json.MessageArgs["experiment.node_is_paused"] = { node: "worker1" };
-assert.equal(retiredArgument({ code: "experiment.node_is_paused", args: paused, text: "" }), "worker1");

@@ -8,7 +8,6 @@
 //! Nothing here depends on the core, so that `cargo xtask` starts quickly after the core has
 //! changed. Subcommands that need the core are separate programs: `conformance`, `generate`.
 
-pub mod api;
 pub mod bench;
 pub mod book;
 pub mod clients;

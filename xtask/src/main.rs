@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
-use xtask::{api, bench, book, dist, fuzz, install, playground, test, test_build};
+use xtask::{bench, book, dist, fuzz, install, playground, test, test_build};
 
 #[derive(Parser)]
 #[command(about = "Set-up and checks of the project")]
@@ -21,7 +21,6 @@ enum Command {
     /// Compare the model with recorded behaviour of the real SwarmKit
     #[command(disable_help_flag = true)]
     Conformance(Forwarded),
-    Api(api::Arguments),
     Bench(bench::Arguments),
     /// Build the manual with mdBook, and put it beside the playground in target/site
     Book,
@@ -46,7 +45,6 @@ fn main() -> anyhow::Result<ExitCode> {
         Command::Test(arguments) => test::main(&arguments),
         Command::Generate(it) => test_build::forward("swarmlab-generate", &it.arguments),
         Command::Conformance(it) => test_build::forward("swarmlab-conformance", &it.arguments),
-        Command::Api(arguments) => api::main(&arguments),
         Command::Bench(arguments) => bench::main(&arguments),
         Command::Book => book::main(),
         Command::Dist(arguments) => dist::main(&arguments),

@@ -15,5 +15,3 @@ pub mod http;
 pub(crate) mod net_tools;
 pub mod server;
 pub(crate) mod wait_step;
-
-pub use crate::compat::in_docker::*;

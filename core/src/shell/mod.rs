@@ -51,7 +51,5 @@ pub use state::Shell;
 pub(crate) use system::{PathChange, check_writes, is_inert_system_file};
 pub use words::{is_script, quoted, split};
 
-pub use crate::compat::in_shell::*;
-
 /// The exit code after Ctrl-C: 128 and the number of the signal.
 pub(crate) const INTERRUPTED: u8 = 130;

@@ -4,8 +4,6 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-pub use crate::compat::in_shell_syntax::*;
-
 /// A list of commands: a typed line, the body of a loop, a whole file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Script {

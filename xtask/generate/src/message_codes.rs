@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use swarmlab_core::message::{CatalogueEntry, catalog};
 
-pub(crate) const PATH: &str = "xtask/released-api/message-codes.list";
+pub(crate) const PATH: &str = "xtask/generate/message-codes.list";
 const RETIRED: &str = " (retired)";
 
 /// Returns the list with the lines of `earlier` and those of today's catalogue.

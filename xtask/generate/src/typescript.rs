@@ -66,15 +66,8 @@ fn write_messages(text: &mut String, definition: &Value, messages: &Value) {
     write_comment(text, "", definition);
     text.push_str(MESSAGE_TYPE);
 
-    text.push_str(LATER_CODES);
-    write_codes(text, messages, |message| {
-        !CODES_WITH_MEMBER
-            .lines()
-            .any(|code| message["code"] == code)
-    });
-
     text.push_str(RETIRED_CODES);
-    write_codes(text, messages, is_retired);
+    write_retired_codes(text, messages);
 }
 
 fn is_retired(message: &Value) -> bool {
@@ -86,7 +79,7 @@ fn write_message_args(text: &mut String, message: &Value) {
     let about = string(&message["about"]);
     let english = string(&message["english"]);
     let tag = if is_retired(message) {
-        "@deprecated Only results of earlier versions have it.".to_owned()
+        "Only stored results have it.".to_owned()
     } else {
         format!("@example {english}")
     };
@@ -109,33 +102,24 @@ fn string(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
-/// The codes that have a member of their own in the union `Message`: those of all versions up to
-/// 0.5, retired or not.
-///
-/// TypeScript refuses ordinary expressions on a union of more than 1,000 object types, so this list
-/// cannot grow. All later messages share one member.
-const CODES_WITH_MEMBER: &str = include_str!("../../released-api/typescript-members.list");
-
+/// The code does not narrow `args`, because TypeScript refuses ordinary expressions on a union of
+/// more than 1,000 object types.
 const MESSAGE_TYPE: &str = "\
-export type Message =
-  | {
-      [Code in keyof MessageArgs]: { code: Code; args: MessageArgs[Code]; text: string };
-    }[Exclude<keyof MessageArgs, LaterMessageCode>]
-  | { code: LaterMessageCode; args: MessageArgs[LaterMessageCode]; text: string };
+export interface Message<Code extends keyof MessageArgs = keyof MessageArgs> {
+  code: Code;
+  args: MessageArgs[Code];
+  text: string;
+}
 ";
 
-const LATER_CODES: &str = "
-/** The codes since 0.6. They do not narrow `args`, whose type is `MessageArgs[CODE]`. */
-type LaterMessageCode =";
-
 const RETIRED_CODES: &str = "
-/** The codes that only earlier versions write. Programs and stored results may still have them. */
+/** The codes that only stored results have. */
 export type RetiredMessageCode =";
 
-/// Writes the union of the codes of the selected messages.
-fn write_codes(text: &mut String, messages: &Value, is_selected: fn(&Value) -> bool) {
+/// Writes the union of the codes of the retired messages.
+fn write_retired_codes(text: &mut String, messages: &Value) {
     for message in messages.as_array().into_iter().flatten() {
-        if is_selected(message) {
+        if is_retired(message) {
             let _ = write!(text, "\n  | {}", message["code"]);
         }
     }

@@ -19,7 +19,7 @@ fn every_released_message_code_is_in_the_typescript_types() {
         .expect("the type");
     let (retired_codes, _) = rest.split_once(';').expect("its end");
 
-    for line in include_str!("../../released-api/message-codes.list").lines() {
+    for line in include_str!("../message-codes.list").lines() {
         let code = line.split(' ').next().expect("a code");
         let literal = format!("\"{code}\"");
         assert!(types.contains(&format!("\n  {literal}: ")), "{line}");

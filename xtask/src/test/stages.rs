@@ -9,9 +9,7 @@
 use std::process::Command;
 
 use super::{Extent, SEED_VARIABLE, Shared};
-use crate::{
-    api, clients, dist, install, playground, process, python, system, test_build, tidy, wasm,
-};
+use crate::{clients, dist, install, playground, process, python, system, test_build, tidy, wasm};
 
 #[derive(Debug)]
 pub(super) struct Stage {
@@ -97,13 +95,6 @@ pub(super) const STAGES: &[Stage] = &[
         after: &["clippy"],
         ignores: &[MANUAL, PAGE, PYTHON, PROGRAM, CORE_TESTS],
         run: build_wasm,
-    },
-    Stage {
-        name: "api",
-        about: "the core keeps the public API of its releases",
-        after: &["wasm"],
-        ignores: &[MANUAL, PAGE, PYTHON, PROGRAM, CORE_TESTS],
-        run: |_| api::check(),
     },
     Stage {
         name: "laws",

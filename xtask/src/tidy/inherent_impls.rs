@@ -29,7 +29,7 @@ pub(super) struct InherentImpls {
 }
 
 impl InherentImpls {
-    /// Reads a file. `compat` is no layer, so released methods can stay there.
+    /// Reads a file.
     pub(super) fn read(&mut self, file: &str, text: &str) {
         let Some(layer) = layer_of(file) else {
             return;
@@ -94,7 +94,6 @@ mod tests {
             ("core/src/run/a.rs", "impl<T: Into<u8>> base::Mask<T> {", 1),
             ("core/src/run/a.rs", "impl From<Run> for Mask {", 0),
             ("core/src/base/a.rs", "impl Mask {", 0),
-            ("core/src/compat/a.rs", "impl Mask {", 0),
         ] {
             let mut impls = InherentImpls::default();
             impls.read(file, text);

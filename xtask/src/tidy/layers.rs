@@ -21,8 +21,6 @@ const NESTED: [&str; 6] = [
     "tools/variants/answer",
     "tools/variants/report",
 ];
-/// The module with the aliases. It uses all layers.
-const COMPAT: &str = "compat";
 /// The texts before the two lists of a header.
 const MAY_USE: &str = "May use:";
 const MODULES: &str = "Modules, each using only those before it:";
@@ -84,8 +82,8 @@ impl Layers {
             return Vec::new();
         };
         let folder = module[0];
-        // Tests, the root of the crate and the aliases may use every layer.
-        if module.contains(&"tests") || matches!(folder, "lib" | COMPAT) {
+        // Tests and the root of the crate may use every layer.
+        if module.contains(&"tests") || folder == "lib" {
             return Vec::new();
         }
 
@@ -126,10 +124,6 @@ impl Layers {
         }
 
         match path {
-            // A module exports its own aliases and those of its inline modules, and no others.
-            [folder, aliases, _] if folder == COMPAT => {
-                format!("{aliases}_").starts_with(&format!("in_{}_", importer.join("_")))
-            }
             [folder, used, ..] if folder == importer[0] => {
                 match (&layer.modules, importer.get(1)) {
                     (Some(order), Some(top_module)) => is_in_order(order, used, top_module),
@@ -330,8 +324,6 @@ mod tests {
             ),
             ("node/agent.rs", "//! See [`crate::swarm`].", 0),
             ("node/agent/tests.rs", "use crate::swarm::Swarm;", 0),
-            ("shell/mod.rs", "pub use crate::compat::in_shell::*;", 0),
-            ("shell/line.rs", "use crate::compat::kernel::What;", 1),
             (
                 "tools/explore/second/a.rs",
                 "use super::super::first::X;",

@@ -52,5 +52,3 @@ pub(crate) trait CollectTree: Iterator + Sized {
 }
 
 impl<I: Iterator> CollectTree for I {}
-
-pub use crate::compat::in_base_collections::*;

@@ -286,8 +286,6 @@ impl From<Diagnostic> for Diagnostics {
     }
 }
 
-pub use crate::compat::in_base_diagnostic::*;
-
 #[cfg(test)]
 mod tests {
     use expect_test::{Expect, expect};

@@ -13,5 +13,3 @@ pub(crate) use history::HistoryPosition;
 pub use history::{History, Moment, World};
 pub use queue::{EventQueue, ReservedPositions, Timer};
 pub use trace::{Encode, Encoder, Fingerprint, Record, Trace};
-
-pub use crate::compat::in_base_kernel::*;

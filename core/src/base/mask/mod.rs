@@ -33,6 +33,11 @@ pub struct ValueMask {
 }
 
 impl ValueMask {
+    /// Returns the mask for reports about a scenario.
+    pub fn of(scenario: impl Into<Self>) -> Self {
+        scenario.into()
+    }
+
     pub(crate) fn new(needles: Needles) -> Self {
         Self {
             needles: Arc::new(needles.sorted()),

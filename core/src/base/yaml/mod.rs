@@ -32,5 +32,3 @@ pub(crate) use forms::{ANY_FORM, mapping_or_list, one_or_list};
 pub(crate) use forms::{MappingOrList, OneOrList};
 pub use place::{ScalarPlace, ScalarStyle};
 pub use tree::{NodeRef, YamlDocument};
-
-pub use crate::compat::in_base_yaml::*;

@@ -60,5 +60,3 @@ pub(crate) use texts::{
 };
 pub use types::{ServiceConfig, StackConfig};
 pub use yaml::to_yaml;
-
-pub use crate::compat::in_docker_compose::*;

@@ -26,5 +26,3 @@ pub use service::{create_service, remove_service, rollback_service, update_servi
 pub(crate) use service::{create_service_as, roll_back, update_service_as};
 pub(crate) use validate::port_conflict;
 pub use volume::{create_volume, remove_volume, update_volume};
-
-pub use crate::compat::in_manager_control::*;

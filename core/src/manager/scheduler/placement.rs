@@ -677,5 +677,3 @@ fn choose_volumes(view: &mut SchedulerView, task: &Task, node: NodeId) -> Vec<Vo
     }
     chosen
 }
-
-pub use crate::compat::in_manager_scheduler_placement::*;

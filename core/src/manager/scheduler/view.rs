@@ -499,5 +499,3 @@ fn add_failure_facts(
         }
     }
 }
-
-pub use crate::compat::in_manager_scheduler_view::*;

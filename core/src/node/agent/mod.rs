@@ -734,5 +734,3 @@ impl Agent {
         manager.is_some_and(|manager| manager.kill(context))
     }
 }
-
-pub use crate::compat::in_node_agent::*;

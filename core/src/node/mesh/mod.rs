@@ -194,5 +194,3 @@ pub(crate) fn published(store: &Store, port: MeshPort) -> Option<(ServiceId, u32
         Some((service.id, target))
     })
 }
-
-pub use crate::compat::in_node_mesh::*;

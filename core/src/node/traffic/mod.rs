@@ -613,5 +613,3 @@ fn finish_requests(backend: &mut Backend, clients: &mut [Client], now_ns: u64) {
         backend.requests.pop_front();
     }
 }
-
-pub use crate::compat::in_node_traffic::*;

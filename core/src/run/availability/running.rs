@@ -512,5 +512,3 @@ impl ServiceCounts {
         }
     }
 }
-
-pub use crate::compat::in_run_availability_running::*;

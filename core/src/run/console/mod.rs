@@ -46,10 +46,12 @@ pub use play::Ahead;
 pub use ports::PublishedPort;
 pub use state::Interrupter;
 
+use std::sync::Arc;
+
 use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::{SimTime, parse_duration};
-use crate::run::scenario::{FIRST_REVISION, HelpUsed, ParsedScenario, Scenario, SharedScenario};
+use crate::run::scenario::{FIRST_REVISION, HelpUsed, ParsedScenario, Scenario};
 use crate::run::simulation::{Budget, Simulation};
 use crate::shell::syntax::ListOperator;
 use crate::shell::{INTERRUPTED, Line};
@@ -202,7 +204,7 @@ impl Console {
     }
 
     /// Like [`Self::source`], for a caller that keeps the scenario.
-    pub(crate) fn shared_source(&self) -> &SharedScenario {
+    pub(crate) fn shared_source(&self) -> &Arc<ParsedScenario> {
         &self.state.scenario
     }
 
@@ -388,5 +390,3 @@ fn short_time(at: SimTime) -> String {
     let digits = text.trim_end_matches('s');
     format!("{}s", digits.trim_end_matches('0').trim_end_matches('.'))
 }
-
-pub use crate::compat::in_run_console::*;

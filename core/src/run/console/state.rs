@@ -17,7 +17,7 @@ use crate::docker::http::{Request, Response};
 use crate::run::report::problems::{self, Problem};
 use crate::run::report::stalls::{self, StallKind};
 use crate::run::report::timeline::{self, TimelineBuilder};
-use crate::run::scenario::{Action, ParsedScenario, SharedScenario, Step};
+use crate::run::scenario::{Action, ParsedScenario, Step};
 use crate::run::simulation::{
     Budget, ClientCall, ConvergenceWatch, HaltReason, Input, LiveOutput, RunLimit, Simulation,
 };
@@ -139,7 +139,7 @@ pub(super) struct StartedProcess {
 /// The state that a line can change.
 #[derive(Clone, Debug)]
 pub(crate) struct ConsoleState {
-    pub(super) scenario: SharedScenario,
+    pub(super) scenario: Arc<ParsedScenario>,
     pub(crate) simulation: Simulation,
     pub(crate) invariants: CallerInvariants,
     pub(super) interrupter: Interrupter,

@@ -14,7 +14,7 @@ use super::state::ConsoleState;
 use super::{Console, ConsoleResult, short_time};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::kernel::HistoryPosition;
-use crate::run::scenario::SharedScenario;
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
 use crate::shell::Shell;
 
@@ -65,7 +65,7 @@ struct Bookmark {
     /// A simulation that has passed the position. None for that of the console.
     simulation: Option<Arc<Simulation>>,
     edit_count: u64,
-    scenario: SharedScenario,
+    scenario: Arc<ParsedScenario>,
     node: String,
     logins: Vec<String>,
     is_free: bool,

@@ -38,6 +38,12 @@ pub(crate) use values::mask_for_field;
 pub use crate::base::mask::ValueMask;
 use crate::run::scenario::ParsedScenario;
 
+impl From<&ParsedScenario> for ValueMask {
+    fn from(scenario: &ParsedScenario) -> Self {
+        scenario.build_mask()
+    }
+}
+
 impl ParsedScenario {
     /// Builds the mask for reports about the scenario.
     pub(crate) fn build_mask(&self) -> ValueMask {

@@ -5,7 +5,7 @@ use crate::run::mask::ValueMask;
 
 impl Document {
     /// Hides the values in the document, before a format wraps and escapes its texts.
-    pub(crate) fn hide_values(&mut self, mask: &ValueMask) {
+    pub fn hide_values(&mut self, mask: &ValueMask) {
         let mut texts = vec![&mut self.title, &mut self.headline];
         for case in &mut self.cases {
             texts.extend([&mut case.name, &mut case.text]);

@@ -42,5 +42,3 @@ pub mod traffic;
 pub mod verdict;
 pub mod what_if;
 pub mod why;
-
-pub use crate::compat::in_run_report::*;

@@ -448,5 +448,3 @@ fn unplaced(simulation: &Simulation) -> Vec<UnplacedTasks> {
     });
     unplaced.filter(|unplaced| unplaced.count > 0).collect()
 }
-
-pub use crate::compat::in_run_report_outcome::*;

@@ -653,5 +653,3 @@ impl<'s> ProblemFinder<'s> {
         }
     }
 }
-
-pub use crate::compat::in_run_report_problems::*;

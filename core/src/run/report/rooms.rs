@@ -64,5 +64,3 @@ impl NodeCapacity {
         self.memory_bytes.saturating_sub(self.memory_reserved_bytes)
     }
 }
-
-pub use crate::compat::in_run_report_rooms::*;

@@ -595,5 +595,3 @@ impl FailurePeriod {
         )
     }
 }
-
-pub use crate::compat::in_run_report_traffic::*;

@@ -84,5 +84,3 @@ pub struct WhatIfCase {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(transparent)]
 pub struct Cases(pub Vec<WhatIfCase>);
-
-pub use crate::compat::in_run_report_what_if::*;

@@ -27,6 +27,7 @@ mod choices;
 mod cluster;
 mod commentary;
 mod edit;
+mod encoding;
 mod engines;
 mod existing;
 mod expect;
@@ -42,7 +43,6 @@ mod running;
 #[cfg(feature = "schema")]
 mod schema;
 mod setting;
-mod shared;
 mod snapshot;
 mod spec_patch;
 mod step;
@@ -94,7 +94,6 @@ pub(crate) use schema::engine as engine_schema;
 pub use schema::json_schema;
 pub use setting::Setting;
 pub(crate) use setting::image_words;
-pub(crate) use shared::SharedScenario;
 pub use snapshot::ImportedState;
 pub(crate) use snapshot::{ImportedFailure, ImportedNode, ImportedService, ImportedTask, WallTime};
 pub(crate) use spec_patch::SpecPatch;
@@ -102,7 +101,7 @@ pub use step::Step;
 pub(crate) use teaching::{AnswerKind, FIRST_REVISION, HelpUsed, Teaching};
 #[doc(hidden)]
 pub use texts::{ExperimentNote, ExperimentTexts};
-pub(crate) use ties::tie_override;
+pub use ties::tie_override;
 pub use timing::Timing;
 pub(crate) use traffic::CLIENT_COUNT_MAX;
 pub(crate) use variant::{ScenarioVariant, VARIANT_COUNT_MAX};
@@ -694,5 +693,3 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
             .collect(),
     }
 }
-
-pub use crate::compat::in_run_scenario::*;

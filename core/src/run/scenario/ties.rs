@@ -41,7 +41,7 @@ impl ParsedScenario {
 
 /// Returns the override that gives the input of a batch this rule: a value for `Options::ties`
 /// if [`Ties`] has one, or else a setting of the key `ties`.
-pub(crate) fn tie_override(rule: TieRule) -> (Option<Ties>, Option<Setting>) {
+pub fn tie_override(rule: TieRule) -> (Option<Ties>, Option<Setting>) {
     match rule {
         TieRule::ByName | TieRule::Seeded => (Some(rule.into()), None),
         TieRule::Realistic => {

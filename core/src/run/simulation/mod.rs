@@ -734,8 +734,6 @@ impl Input {
     }
 }
 
-pub use crate::compat::in_run_simulation::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -275,5 +275,3 @@ fn saturated(index: usize) -> u32 {
 fn texts(messages: &[Message]) -> Vec<String> {
     messages.iter().map(ToString::to_string).collect()
 }
-
-pub use crate::compat::in_run_view_reasons::*;

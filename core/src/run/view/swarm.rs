@@ -607,5 +607,3 @@ fn predecessors(store: &Store, task: &Task) -> Vec<PredecessorView> {
 fn hostname_of_task(store: &Store, task: &Task) -> Option<String> {
     Some(store.node(task.node_id?)?.hostname().to_owned())
 }
-
-pub use crate::compat::in_run_view_swarm::*;

@@ -114,5 +114,3 @@ pub(crate) fn constant_fields(response: &str) -> serde_json::Map<String, serde_j
         .cloned()
         .unwrap_or_default()
 }
-
-pub use crate::compat::in_state_api::*;

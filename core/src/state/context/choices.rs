@@ -39,8 +39,6 @@ pub struct Choices {
     /// The tasks that were still NEW when the constraint enforcer rejected one on their node,
     /// keyed like `rejections`.
     seen_new: FlatSet<(RecordedSlot, SimTime)>,
-    /// Nodes that were promoted but never became managers, and went silent.
-    stuck: FlatSet<String>,
 }
 
 /// A place in a service: the service name, and a slot number or hostname.
@@ -132,13 +130,6 @@ impl Choices {
     /// Notes that the constraint enforcer saw the task of a place before the allocator did.
     pub fn push_seen_new(&mut self, place: RecordedSlot, created_at: SimTime) {
         self.seen_new.insert((place, created_at));
-    }
-
-    /// Notes a node that was promoted but never became a manager. That is a fault, not a choice:
-    /// only the action `stall` makes it happen.
-    #[deprecated(note = "no run reads it; use the action `stall`")]
-    pub fn push_stuck(&mut self, hostname: String) {
-        self.stuck.insert(hostname);
     }
 }
 
@@ -242,12 +233,6 @@ impl Replay {
     pub(super) fn election_after(&self, now: SimTime) -> Option<(SimTime, &str)> {
         let (at, hostname) = self.choices.elections.iter().find(|(at, _)| *at > now)?;
         Some((*at, hostname.as_str()))
-    }
-
-    /// Whether a promoted node never becomes a manager.
-    #[deprecated(note = "no run reads it; use the action `stall`")]
-    pub fn is_stuck(&self, hostname: &str) -> bool {
-        self.choices.stuck.contains(hostname)
     }
 
     /// Whether an update counted a failure before the failed task was replaced, which is a race

@@ -16,6 +16,7 @@ mod settings;
 mod shared_paths;
 mod state_facts;
 mod value_digests;
+mod well_known;
 mod workloads;
 
 pub use changed::Changed;
@@ -348,5 +349,3 @@ impl Context {
         self.queue.push(self.now + delay_ns, event)
     }
 }
-
-pub use crate::compat::in_state_context::*;

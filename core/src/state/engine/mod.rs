@@ -46,5 +46,3 @@ use crate::state::model::LocalVolume;
 
 /// The local volumes of all machines, by hostname and name.
 pub type LocalVolumes = BTreeMap<String, BTreeMap<String, LocalVolume>>;
-
-pub use crate::compat::in_state_engine::*;

@@ -267,8 +267,6 @@ pub(crate) fn retired_catalog() -> impl Iterator<Item = &'static CatalogueEntry>
     retired::catalog()
 }
 
-pub use crate::compat::in_state_message::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -114,5 +114,3 @@ pub struct Annotations {
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub labels: Labels,
 }
-
-pub use crate::compat::in_state_model::*;

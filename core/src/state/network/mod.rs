@@ -139,18 +139,6 @@ impl HostNetwork {
         !cuts.any(|cut| cut.to.is_none() && cut.from.contains(&node))
     }
 
-    /// Since when two hosts cannot communicate; none if they can.
-    #[deprecated(note = "no run reads it")]
-    pub fn cut_since(&self, a: NodeId, b: NodeId) -> Option<SimTime> {
-        if a == b {
-            return None;
-        }
-        self.cuts_between(a, b)
-            .filter(|cut| cut.name.is_some() && cut.is_ongoing())
-            .map(|cut| cut.from)
-            .min()
-    }
-
     fn cuts_between(&self, a: NodeId, b: NodeId) -> impl Iterator<Item = &GossipCut> {
         self.gossip_cuts
             .iter()
@@ -381,8 +369,6 @@ impl HostNetwork {
         }
     }
 }
-
-pub use crate::compat::in_state_network::*;
 
 /// A period in which two hosts could not gossip.
 pub(crate) struct GossipOutage {

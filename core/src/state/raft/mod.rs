@@ -74,5 +74,3 @@ pub struct Snapshots {
     /// The number of older entries that stay in the log (`LogEntriesForSlowFollowers`).
     pub kept_count: u64,
 }
-
-pub use crate::compat::in_state_raft::*;

@@ -339,5 +339,3 @@ impl Store {
         self.feed.is_empty()
     }
 }
-
-pub use crate::compat::in_state_store::*;

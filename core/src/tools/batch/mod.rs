@@ -222,5 +222,3 @@ impl BatchInput {
         }
     }
 }
-
-pub use crate::compat::in_tools_batch::*;

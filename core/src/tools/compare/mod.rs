@@ -370,8 +370,6 @@ impl<'s> ComparedRun<'s> {
     }
 }
 
-pub use crate::compat::in_tools_compare::*;
-
 /// The scenario of one of the two runs.
 pub(crate) struct ScenarioToCompare<'s> {
     pub(crate) for_timeline: &'s Scenario,

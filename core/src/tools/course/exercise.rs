@@ -1,17 +1,19 @@
 //! Starts a lesson and evaluates a learner's session in it.
 
+use std::sync::Arc;
+
 use super::inventory::{ForbiddenChange, GoalSubject, LessonInventory};
 use super::judge::{LearnerWork, LessonGrader, LessonTrace, Rules};
 use super::ruling::PlayedLesson;
 use super::{AccountEntry, Error, Goal, GoalState, account, type_lines};
 use crate::run::console::Console;
-use crate::run::scenario::{Action, Claim, FIRST_REVISION, Lesson, ParsedScenario, SharedScenario};
+use crate::run::scenario::{Action, Claim, FIRST_REVISION, Lesson, ParsedScenario};
 use crate::run::simulation::Budget;
 
 /// A scenario that is used as a lesson.
 #[derive(Clone, Debug)]
 pub struct Exercise {
-    pub(crate) scenario: SharedScenario,
+    pub(crate) scenario: Arc<ParsedScenario>,
 }
 
 impl From<ParsedScenario> for Exercise {
@@ -37,7 +39,7 @@ impl Exercise {
 
     /// Returns the scenario mutably, for example to add files or to change the seed.
     pub fn source_mut(&mut self) -> &mut ParsedScenario {
-        self.scenario.make_mut()
+        Arc::make_mut(&mut self.scenario)
     }
 
     /// Returns the ID of the lesson, which stays the same in all revisions.

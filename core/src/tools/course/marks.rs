@@ -375,5 +375,3 @@ fn setup_yaml(scenario: &ParsedScenario, lesson: &ParsedScenario) -> String {
     });
     setup.to_yaml()
 }
-
-pub use crate::compat::in_tools_course_marks::*;

@@ -169,5 +169,3 @@ pub fn title(scenario: &Scenario, language: &str) -> String {
         None => scenario.title.clone().unwrap_or_default(),
     }
 }
-
-pub use crate::compat::in_tools_course::*;

@@ -28,14 +28,6 @@ pub struct LessonReport {
     pub notes: Vec<String>,
 }
 
-/// Returns the defects that [`Exercise::test`] finds without generated answers, and the texts
-/// missing in [`LANGUAGES`].
-pub(crate) fn prove(exercise: &Exercise, seed_count: u64) -> Result<Vec<String>, Error> {
-    let mut faults = missing_texts(&texts(exercise, exercise.lesson()?), &LANGUAGES);
-    faults.extend(exercise.authoring_errors(seed_count, Budget::RUN)?);
-    Ok(faults)
-}
-
 impl Exercise {
     /// Tests the lesson with several seeds by the rules below. If it has no defect other than
     /// missing texts, also tests that it accepts and rejects the right generated answers.

@@ -17,7 +17,7 @@
 //! # Ok::<(), swarmlab_core::diagnostic::Diagnostics>(())
 //! ```
 //!
-//! `columns` lists the variants, `labels` and `aliases` name them, and `story` tells what they
+//! `columns` lists the variants, `labels` names them, and `story` tells what they
 //! share. `shown_runs` plays the runs that a report shows, and `playback` those of the playground.
 //! `clients` adds requests to a scenario that has none, from the `first_answers` of its ports on.
 //! `coverage` has the times at which they are sent, `dependencies` says where they would not
@@ -27,7 +27,6 @@
 //! assumptions behind an answer, `tags` the images that cannot be pulled, and `favourite` says
 //! where odds are uneven.
 
-mod aliases;
 mod clients;
 mod columns;
 mod coverage;
@@ -178,7 +177,6 @@ fn default_seed_count(first_runs: &[ExperimentRun]) -> usize {
 pub struct Experiment {
     question: Option<String>,
     variants: Vec<PreparedColumn>,
-    aliases: Vec<String>,
     /// The run of each variant with the scenario's own seed, which shows that the variant can run
     /// and what a run costs.
     first_runs: Vec<ExperimentRun>,
@@ -257,7 +255,6 @@ impl Experiment {
         budget: Budget,
     ) -> Result<Self, Invalid> {
         clients::add(&mut columns, budget)?;
-        let aliases = aliases::unique_aliases(&columns);
         let first_scenario = columns.first().map(|column| &column.scenario);
         let measure = first_scenario
             .map(|scenario| scenario.measure.clone())
@@ -287,7 +284,6 @@ impl Experiment {
         let seed_count = default_seed_count(&first_runs);
         let experiment = Self {
             question,
-            aliases,
             premises: premises::find(&variants, &first_runs),
             variants,
             first_runs,
@@ -390,14 +386,10 @@ impl Experiment {
 
     /// Returns the scenario and the options that repeat a run of a variant, with `seed` or else the
     /// scenario's own seed. If an expectation fails with `seed` or with changes from outside the
-    /// file, all expectations are removed and the end time is kept. `variant` is a name, or the
-    /// short name that version 0.6 gave it. Returns `None` for an unknown one. A run that was
-    /// stopped in an endless restart loop keeps its end too.
+    /// file, all expectations are removed and the end time is kept. A run that was stopped in an
+    /// endless restart loop keeps its end too. Returns `None` if no variant has that name.
     pub fn replay(&self, variant: &str, seed: Option<u64>) -> Option<(ParsedScenario, RunOptions)> {
-        let index = self
-            .columns()
-            .zip(&self.aliases)
-            .position(|(column, alias)| column.name == variant || alias == variant)?;
+        let index = self.columns().position(|column| column.name == variant)?;
         let column = &self.variants[index].column;
         let mut options = match seed {
             Some(seed) => self.options_with_seed(column, seed),

@@ -15,7 +15,6 @@ pub(crate) mod requirements;
 mod scheduler;
 
 pub use self::conclusion::failures::remedy::ClientRemedy;
-pub use crate::compat::in_tools_explore::*;
 pub use crate::tools::{batch, compare, sweep};
 
 pub mod check {
@@ -27,14 +26,12 @@ pub mod check {
     pub use super::failures::player::{CaseProgress, CheckPlayer};
     pub use super::failures::reboots::RebootRule;
     pub use super::requirements::fault::Case;
-    pub use crate::compat::in_tools_explore_check::*;
 }
 
 pub mod check_batch {
     //! A check as a batch, whose numbered runs can be stored, resumed and split into shards.
 
     pub use super::failures::batch::CaseBatch;
-    pub use crate::compat::in_tools_explore_check_batch::*;
 }
 
 pub mod document {
@@ -48,7 +45,6 @@ pub mod fault {
     //! The faults that a check injects.
 
     pub use super::requirements::fault::{FailureKind, Kind, Mishap, Target, TimedFault};
-    pub use crate::compat::in_tools_explore_fault::*;
 }
 
 pub mod findings {
@@ -62,7 +58,6 @@ pub mod findings {
     pub use super::conclusion::table::{
         DataOutcome, FailureColumn, ServiceCell, ServiceHarm, ServiceTable, ServiceTableRow,
     };
-    pub use crate::compat::in_tools_explore_findings::*;
 }
 
 pub mod requirement {

@@ -100,5 +100,3 @@ pub fn unnamed_networks(inputs: &[InspectOutput<'_>]) -> Vec<String> {
         .map(str::to_owned)
         .collect()
 }
-
-pub use crate::compat::in_tools_import::*;

@@ -313,5 +313,3 @@ fn run_until_maintenance(
     watch.begin_anew(began_at);
     Ok((simulation, watch))
 }
-
-pub use crate::compat::in_tools_maintenance::*;

@@ -357,8 +357,6 @@ impl Deployment {
     }
 }
 
-pub use crate::compat::in_tools_plan::*;
-
 /// The names of the networks that a stack uses.
 #[derive(Default)]
 pub(crate) struct DeploymentNetworks {

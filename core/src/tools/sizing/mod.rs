@@ -266,5 +266,3 @@ fn size_verdict(
         &given.expectations,
     ))
 }
-
-pub use crate::compat::in_tools_sizing::*;

@@ -25,5 +25,3 @@ pub use model::{
     Driver, Plan, PlanStep, Scene, StandingTask, TaskGroup, cluster, demanding_service, node,
     operations, plan, plan_with, run, scene, scene_with, service,
 };
-
-pub use crate::compat::in_tools_strategies::*;

@@ -97,5 +97,3 @@ impl Sweep {
         settings.collect()
     }
 }
-
-pub use crate::compat::in_tools_sweep::*;

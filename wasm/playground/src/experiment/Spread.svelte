@@ -2,6 +2,7 @@
   /** A chip for each outcome of a variant, with its share of the runs. A click plays such a run in all columns. */
   import type { RunOutcome } from "../core";
   import { words } from "../messages";
+  import { hasCode } from "../messages/code";
   import type { Column } from "./column.svelte";
   import type { Experiment } from "./experiment.svelte";
   import { texts } from "./texts";
@@ -13,7 +14,7 @@
   let runCount = $derived(outcomes.reduce((sum, outcome) => sum + outcome.runs, 0));
 
   function wordOf({ worst, topic }: RunOutcome): string {
-    if (worst.code === "answer.update_is") return words(worst.args.state.text, worst.args.state);
+    if (hasCode(worst, "answer.update_is")) return words(worst.args.state.text, worst.args.state);
     return topic ? (texts.topics[topic] ?? texts.otherTopic) : texts.noHarm;
   }
 </script>

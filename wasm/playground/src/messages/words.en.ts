@@ -1,5 +1,6 @@
 /** Messages of the core that the page words for newcomers. The command line keeps its texts: scripts read them. */
 import type { Message } from "../core";
+import { hasCode } from "./code";
 
 const PLAINER: Partial<Record<Message["code"], string>> = {
   "event.created_to_wait": "created, waits for its turn",
@@ -14,10 +15,12 @@ const AVAILABILITIES: Record<string, string> = {
   active: "is active again",
 };
 
-function reworded({ code, args }: Message): string | undefined {
-  if (code === "check.answered") return `no request from the client “${args.client}” may fail`;
-  if (code === "event.node_availability") return `node ${args.node} ${AVAILABILITIES[args.availability]}`;
-  return PLAINER[code];
+function reworded(message: Message): string | undefined {
+  if (hasCode(message, "check.answered")) return `no request from the client “${message.args.client}” may fail`;
+  if (hasCode(message, "event.node_availability")) {
+    return `node ${message.args.node} ${AVAILABILITIES[message.args.availability]}`;
+  }
+  return PLAINER[message.code];
 }
 
 /** A single manager is neither "the managers" nor "the leader". In the past tense, its verbs stay as they are. */

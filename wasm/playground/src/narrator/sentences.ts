@@ -1,6 +1,7 @@
 /** Turns messages of the core into the sentences that the narrator shows. */
 import type { Line, Message, NarratorStop } from "../core";
 import { words } from "../messages";
+import { hasCode } from "../messages/code";
 
 /** Returns the names and other texts among the arguments of a message, at any depth. */
 export function argumentTexts(value: unknown): string[] {
@@ -11,7 +12,7 @@ export function argumentTexts(value: unknown): string[] {
 
 /** Returns the parts of a headline that joins two events. */
 export const clausesOf = (message: Message): Message[] =>
-  message.code === "narration.both" ? [message.args.first, message.args.second].flatMap(clausesOf) : [message];
+  hasCode(message, "narration.both") ? [message.args.first, message.args.second].flatMap(clausesOf) : [message];
 
 /** Capitalizes the text of a message. A name at its start keeps its small letter, since commands need that. */
 export function capitalized(text: string, message: Message): string {

@@ -10,6 +10,7 @@
   import type { CheckRemedy, FindingView, StoryView } from "../core";
   import { open } from "../works/intake";
   import { t, words } from "../messages";
+  import { hasCode } from "../messages/code";
   import type { Player } from "../simulation/player.svelte";
   import Prose from "../widgets/Prose.svelte";
   import Findings from "./Findings.svelte";
@@ -68,7 +69,7 @@
     if (!run) return;
 
     const row = job.result?.sheet.promises[run.requirement]?.rows.find(({ way }) => way === run.counterexample);
-    const failure = message.code === "finding.after" ? message.args.failure : row?.messages.what;
+    const failure = hasCode(message, "finding.after") ? message.args.failure : row?.messages.what;
     void watch(run.requirement, run.counterexample, failure ? words(failure.text, failure) : texts.thisFailure);
   }
 

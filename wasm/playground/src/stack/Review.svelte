@@ -5,6 +5,7 @@
   import { create, type Handle } from "../sheet/files/editor";
   import type { Named } from "../works/files";
   import { t, words } from "../messages";
+  import { hasCode } from "../messages/code";
   import { sentence } from "../narrator/sentences";
   import Prose from "../widgets/Prose.svelte";
   import type { Player } from "../simulation/player.svelte";
@@ -167,7 +168,7 @@
     if (!current || !run) return;
 
     const { baseline } = current;
-    const failure = message.code === "finding.after" ? message.args.failure : undefined;
+    const failure = hasCode(message, "finding.after") ? message.args.failure : undefined;
     const experiments = await import("../experiment");
     await experiments.watch(
       player,

@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { Console } from "../../../pkg/swarmlab_wasm_bg.js";
 import { at, leading } from "../../src/build/actions";
-import type { Line, Mechanism, Message, Narration, News, NodeView } from "../../src/core";
+import type { Line, Mechanism, Message, MessageArgs, Narration, News, NodeView } from "../../src/core";
 import { say } from "../../src/messages/words.ko";
 import { noteAt, sentences } from "../../src/narrator/sentences";
 import { nodeActions } from "../../src/build/node-actions";
@@ -36,6 +36,7 @@ function cardsAt(swarm: Console, now: number) {
   });
   return { view, tasks, ...(JSON.parse(swarm.mechanism()) as Mechanism) };
 }
+type AnyMessage = { [Code in keyof MessageArgs]: Message<Code> }[keyof MessageArgs];
 type Cards = ReturnType<typeof cardsAt>;
 
 /** Whether the cards show what a message says. Undefined if cards cannot show it. */

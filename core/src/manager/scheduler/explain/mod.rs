@@ -273,5 +273,3 @@ impl Explanation {
         }
     }
 }
-
-pub use crate::compat::in_manager_scheduler_explain::*;

@@ -196,5 +196,3 @@ fn works(task: &Arc<Task>, view: &SchedulerView, ids: &IdTexts, remedy: &Remedy)
         .first_failure(view, &info, ids)
         .is_none()
 }
-
-pub use crate::compat::in_manager_scheduler_explain_remedy::*;

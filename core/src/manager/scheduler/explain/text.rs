@@ -149,5 +149,3 @@ fn write_ranking(out: &mut String, ranking: &[Ranked], reason: Option<&Placement
     }
     write_omitted_nodes(out, ranking.len());
 }
-
-pub use crate::compat::in_manager_scheduler_explain_text::*;

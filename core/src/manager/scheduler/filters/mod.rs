@@ -330,5 +330,3 @@ impl Pipeline {
         text
     }
 }
-
-pub use crate::compat::in_manager_scheduler_filters::*;

@@ -219,7 +219,5 @@ impl Document {
     }
 }
 
-pub use crate::compat::in_run_report_document::*;
-
 #[cfg(test)]
 mod tests;

@@ -768,5 +768,3 @@ fn shortened(line: &str) -> Cow<'_, str> {
         _ => line.into(),
     }
 }
-
-pub use crate::compat::in_run_report_timeline::*;

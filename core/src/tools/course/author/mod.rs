@@ -220,5 +220,3 @@ fn play(scenario: &ParsedScenario) -> Option<Simulation> {
     simulation.run_to_end();
     Some(simulation)
 }
-
-pub use crate::compat::in_tools_course_author::*;

@@ -12,7 +12,7 @@ use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
 use crate::base::time::{SECOND, SimTime, briefly, format_duration};
 use crate::run::cause::{CauseChain, EffectKind};
 use crate::run::report::verdict::{Odds, Verdict};
-use crate::run::scenario::{Expectation, Operation, ParsedScenario, Scenario, Step, When};
+use crate::run::scenario::{Expectation, Operation, ParsedScenario, Step, When};
 use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};
 use crate::state::chance::{Choice, ChoiceValue};
 use crate::state::message::{Message, listed};
@@ -57,10 +57,6 @@ pub struct Counterexample {
     /// The same run as a scenario, which [`ParsedScenario::to_yaml`] turns into a file.
     #[serde(skip)]
     pub kept: ParsedScenario,
-    /// The part of `kept` that a [`Scenario`] can hold.
-    #[serde(skip)]
-    #[deprecated(note = "use `kept`")]
-    pub scenario: Scenario,
     /// The operations with their sensitive values, which are masked in `steps`. An overlap has an
     /// entry for each of its parts.
     #[serde(skip)]
@@ -211,7 +207,6 @@ fn has_moved(service: &str, steps: &[StoryStep]) -> bool {
 impl Counterexample {
     /// Creates a counterexample that shows the placement of the `named` services, and of a few
     /// others that moved before the last operation.
-    #[expect(deprecated, reason = "programs of earlier releases read the field")]
     pub(crate) fn new(
         mut steps: Vec<StoryStep>,
         named: &[&str],
@@ -232,7 +227,6 @@ impl Counterexample {
             odds: None,
             cause: None,
             choices: Vec::new(),
-            scenario: scenario.clone().into(),
             kept: scenario,
             begins: Vec::new(),
             cost: None,

@@ -5,11 +5,8 @@
 //! `(well-known)`. In a [`NodeSetup`], the version of the engine is a plugin of the kind `Engine`.
 //! A [`ParsedScenario`] has neither: they are converted here, on the way in and out.
 
-use serde::{Serialize, Serializer};
-
 use crate::base::collections::CollectTree as _;
 use crate::run::scenario::{NodeSetup, ParsedScenario, Scenario};
-use crate::state::context::Settings;
 use crate::state::engine::Image;
 use crate::state::model::Plugin;
 
@@ -57,49 +54,20 @@ impl From<ParsedScenario> for Scenario {
     }
 }
 
-impl Serialize for Scenario {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        ParsedScenario::from(self.clone()).serialize(serializer)
-    }
-}
-
 impl NodeSetup {
-    #[deprecated(note = "use `ParsedScenario::engine_versions`")]
-    pub fn engine_version(&self) -> Option<&str> {
+    fn engine_version(&self) -> Option<&str> {
         let entry = self.plugins.iter().find(|it| it.kind == ENGINE);
         entry.map(|it| it.name.as_str())
     }
 
-    #[deprecated(note = "use `ParsedScenario::engine_versions`")]
     #[must_use]
-    pub fn with_engine_version(mut self, version: Option<&str>) -> Self {
+    fn with_engine_version(mut self, version: Option<&str>) -> Self {
         self.plugins.retain(|it| it.kind != ENGINE);
         if let Some(version) = version {
             self.plugins.push(Plugin {
                 kind: ENGINE.to_owned(),
                 name: version.to_owned(),
             });
-        }
-        self
-    }
-}
-
-/// Released functions such as `agent::early_stop` get nothing but the settings, so these have to
-/// carry the switch.
-impl Settings {
-    pub(crate) fn uses_well_known_images(&self) -> bool {
-        self.images.contains_key(WELL_KNOWN_IMAGES)
-    }
-
-    pub(crate) fn with_well_known_images(mut self, is_on: bool) -> Self {
-        self.images.remove(WELL_KNOWN_IMAGES);
-        if is_on {
-            // With tags it stands for a repository, which no engine has in its store.
-            let image = Image {
-                tags: vec!["*".to_owned()],
-                ..Image::default()
-            };
-            self.images.insert(WELL_KNOWN_IMAGES.to_owned(), image);
         }
         self
     }
