@@ -16,11 +16,11 @@ use std::time::Duration;
 use cpu_time::ThreadTime;
 // This also links the allocator of the program.
 use swarmlab_benches::imported_cluster;
-use swarmlab_core::maintenance::{MaintenanceOptions, Order, Rehearsal};
-use swarmlab_core::plan::{Deployment, PlanOptions, SettledCluster};
+use swarmlab_core::internal::maintenance::{MaintenanceOptions, Order, Rehearsal};
+use swarmlab_core::internal::plan::{Deployment, PlanOptions, SettledCluster};
+use swarmlab_core::internal::simulation::{Options, RunOptions, Simulation};
+use swarmlab_core::internal::sizing::{self, Lose, ResizableCluster};
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::{Options, RunOptions, Simulation};
-use swarmlab_core::sizing::{self, Lose, ResizableCluster};
 
 /// The ratio between the two sizes.
 const FACTOR: u32 = 10;

@@ -11,19 +11,19 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use swarmlab_core::context::{Components, Settings};
-use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
-use swarmlab_core::kernel::World as _;
-use swarmlab_core::model::{
+use swarmlab_core::internal::context::{Components, Settings};
+use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::kernel::World as _;
+use swarmlab_core::internal::model::{
     Annotations, Certificate, Engine, Meta, Network, NetworkAttachment, NetworkSpec, Node,
     NodeDescription, NodeRole, NodeSpec, NodeState, NodeStatus, Placement, Plugin, ResourceAmounts,
     ResourceRequirements, Resources, Service, ServiceMode, ServiceSpec, Task, TaskSpec, TaskState,
     TaskStatus, Text, Version,
 };
+use swarmlab_core::internal::swarm::Swarm;
+use swarmlab_core::internal::time::{SECOND, SimTime};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::swarm::Swarm;
-use swarmlab_core::time::{SECOND, SimTime};
 
 /// The allocator that the `swarmlab` program uses.
 #[global_allocator]
@@ -228,7 +228,10 @@ fn service(task: &Arc<TaskSpec>, replicas: usize) -> Service {
     Service::new(spec)
 }
 
-fn write(swarm: &mut Swarm, write: impl FnOnce(&mut swarmlab_core::store::Transaction<'_>)) {
+fn write(
+    swarm: &mut Swarm,
+    write: impl FnOnce(&mut swarmlab_core::internal::store::Transaction<'_>),
+) {
     let now = swarm.now();
     let done = swarm.kernel.store.update(now, |tx| {
         write(tx);

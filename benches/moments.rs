@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use swarmlab_benches::{busy_scenario, simulation, small_scenario};
-use swarmlab_core::time::{DAY, MILLISECOND, SimTime};
+use swarmlab_core::internal::time::{DAY, MILLISECOND, SimTime};
 
 fn seek(criterion: &mut Criterion) {
     let mut run = simulation(&busy_scenario(100, 10, 100));
@@ -38,7 +38,7 @@ fn idle_day(criterion: &mut Criterion) {
     let running = |run: &swarmlab_core::simulation::Simulation| {
         let tasks = run.swarm().kernel.store.tasks();
         tasks
-            .filter(|task| task.status.state == swarmlab_core::model::TaskState::Running)
+            .filter(|task| task.status.state == swarmlab_core::internal::model::TaskState::Running)
             .count()
     };
     assert_eq!(running(&run), 10_000);

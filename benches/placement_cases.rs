@@ -10,13 +10,13 @@ use std::time::Duration;
 
 use cpu_time::ProcessTime;
 use swarmlab_benches::settings;
-use swarmlab_core::cases::placements;
-use swarmlab_core::context::Components;
-use swarmlab_core::ids::TaskId;
-use swarmlab_core::model::{Node, Service, Task, TaskState};
-use swarmlab_core::store::Store;
-use swarmlab_core::swarm::Swarm;
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::cases::placements;
+use swarmlab_core::internal::context::Components;
+use swarmlab_core::internal::ids::TaskId;
+use swarmlab_core::internal::model::{Node, Service, Task, TaskState};
+use swarmlab_core::internal::store::Store;
+use swarmlab_core::internal::swarm::Swarm;
+use swarmlab_core::internal::time::SimTime;
 
 const CASE_COUNT: u32 = 1_000;
 

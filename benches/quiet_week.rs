@@ -8,9 +8,9 @@ use std::hint::black_box;
 use criterion::{Criterion, criterion_group, criterion_main};
 // Links the allocator of the program.
 use swarmlab_benches as _;
+use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::time::{DAY, SimTime};
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::{Options, Simulation};
-use swarmlab_core::time::{DAY, SimTime};
 
 const CLUSTER: &str = "cluster: {managers: 7, workers: 1000}";
 

@@ -9,9 +9,9 @@ use std::time::{Duration, Instant};
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 // Links the allocator of the program.
 use swarmlab_benches as _;
+use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::{Options, Simulation};
-use swarmlab_core::time::SimTime;
 
 const REQUESTS: u64 = 2_000_000;
 

@@ -4,8 +4,8 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::import::{InspectOutput, import_cluster};
-use swarmlab_core::report::document::{Document, FileLocation};
+use swarmlab_core::internal::import::{InspectOutput, import_cluster};
+use swarmlab_core::internal::report::document::{Document, FileLocation};
 use swarmlab_core::scenario::ParsedScenario;
 
 use crate::args::{Color, Engine};

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use clap_complete::engine::{ArgValueCandidates, CompletionCandidate};
-use swarmlab_core::course;
-use swarmlab_core::report::why;
+use swarmlab_core::internal::course;
+use swarmlab_core::internal::report::why;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use swarmlab_core::project::{ProjectFacts, StackProject};
-use swarmlab_core::shell::quoted;
+use swarmlab_core::internal::project::{ProjectFacts, StackProject};
+use swarmlab_core::internal::shell::quoted;
 
 use crate::loader::is_below_without_git;
 use crate::output::complain;

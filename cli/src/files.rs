@@ -9,8 +9,8 @@ use std::io::{self, BufRead, ErrorKind, Read as _, Write as _};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::import::{may_hold_secrets, shows_credentials};
-use swarmlab_core::mask::PlaceholderRequest;
+use swarmlab_core::internal::import::{may_hold_secrets, shows_credentials};
+use swarmlab_core::internal::mask::PlaceholderRequest;
 use swarmlab_core::scenario::ParsedScenario;
 
 use crate::claims;

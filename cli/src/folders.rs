@@ -5,7 +5,7 @@ use std::fs::{self, DirEntry, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::project::is_stack_candidate;
+use swarmlab_core::internal::project::is_stack_candidate;
 
 use crate::claims;
 use crate::files::{self, Encoding};

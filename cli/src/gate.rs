@@ -4,10 +4,10 @@ use std::io;
 use std::path::Path;
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use swarmlab_core::project::StackProject;
-use swarmlab_core::report::accepted::AcceptedFindings;
-use swarmlab_core::report::verdict::Verdict;
-use swarmlab_core::shell::quoted;
+use swarmlab_core::internal::project::StackProject;
+use swarmlab_core::internal::report::accepted::AcceptedFindings;
+use swarmlab_core::internal::report::verdict::Verdict;
+use swarmlab_core::internal::shell::quoted;
 
 use crate::args::{self, Color};
 use crate::output::complain;

@@ -7,13 +7,13 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
-use swarmlab_core::course::Exercise;
-use swarmlab_core::diagnostic::Diagnostics;
-use swarmlab_core::explore::batch::{self, Invalid};
-use swarmlab_core::scenario::{ParsedScenario, Scenario, Setting};
-use swarmlab_core::shell::quoted;
-use swarmlab_core::simulation::{Budget, Options, RunOptions};
-use swarmlab_core::time::format_duration;
+use swarmlab_core::internal::course::Exercise;
+use swarmlab_core::internal::diagnostic::Diagnostics;
+use swarmlab_core::internal::explore::batch::{self, Invalid};
+use swarmlab_core::internal::scenario::{ParsedScenario, Scenario, Setting};
+use swarmlab_core::internal::shell::quoted;
+use swarmlab_core::internal::simulation::{Budget, Options, RunOptions};
+use swarmlab_core::internal::time::format_duration;
 
 use crate::args::{Color, DockerVersion, Overrides};
 use crate::files::{self, read};
@@ -130,7 +130,7 @@ pub(crate) fn exercise(path: &Path, color: Color) -> io::Result<Option<Exercise>
 /// Converts the overrides of the command line into simulation options.
 pub(crate) fn options(overrides: &Overrides) -> Options {
     let ties = overrides.ties.and_then(|ties| {
-        let (option, _setting) = swarmlab_core::scenario::tie_override(ties.rule());
+        let (option, _setting) = swarmlab_core::internal::scenario::tie_override(ties.rule());
         option
     });
     Options {
@@ -144,7 +144,7 @@ pub(crate) fn options(overrides: &Overrides) -> Options {
 /// Returns the overrides of the command line that [`options`] has no place for.
 pub(crate) fn settings(overrides: &Overrides) -> Vec<Setting> {
     let ties = overrides.ties.and_then(|ties| {
-        let (_option, setting) = swarmlab_core::scenario::tie_override(ties.rule());
+        let (_option, setting) = swarmlab_core::internal::scenario::tie_override(ties.rule());
         setting
     });
     overrides.changes().into_iter().chain(ties).collect()

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::Path;
 
-use swarmlab_core::course::Exercise;
+use swarmlab_core::internal::course::Exercise;
 use swarmlab_core::scenario::ParsedScenario;
 
 use crate::args::Color;

@@ -7,9 +7,9 @@
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::shell::{file_text, quoted};
-use swarmlab_core::simulation::bring_files;
+use swarmlab_core::internal::scenario::Scenario;
+use swarmlab_core::internal::shell::{file_text, quoted};
+use swarmlab_core::internal::simulation::bring_files;
 
 use crate::claims;
 

@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 
 use anstream::AutoStream;
 use anstyle::{AnsiColor, Style};
-use swarmlab_core::diagnostic::Diagnostic;
-use swarmlab_core::escape;
-use swarmlab_core::report::problems::{Problem, ProblemSeverity};
-use swarmlab_core::report::verdict::{Assumption, DecidingRace, Verdict};
+use swarmlab_core::internal::diagnostic::Diagnostic;
+use swarmlab_core::internal::escape;
+use swarmlab_core::internal::report::problems::{Problem, ProblemSeverity};
+use swarmlab_core::internal::report::verdict::{Assumption, DecidingRace, Verdict};
 
 use crate::args::Color;
 

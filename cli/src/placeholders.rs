@@ -4,7 +4,9 @@
 use std::io;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use swarmlab_core::mask::{Audience, PlaceholderRequest, WithPlaceholders, with_placeholders};
+use swarmlab_core::internal::mask::{
+    Audience, PlaceholderRequest, WithPlaceholders, with_placeholders,
+};
 use swarmlab_core::scenario::ParsedScenario;
 
 use crate::mask;

@@ -6,8 +6,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use swarmlab_core::internal::time::{MILLISECOND, SECOND, format_duration};
 use swarmlab_core::simulation::Simulation;
-use swarmlab_core::time::{MILLISECOND, SECOND, format_duration};
 
 use crate::output::complain;
 

@@ -6,8 +6,8 @@ use std::io::{self, Write};
 use anstyle::{AnsiColor, Style};
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite, XmlString};
 use serde::Serialize;
-use swarmlab_core::project::{ReportSubject, StackReview};
-use swarmlab_core::report::document::{self, Document, DocumentPart, Rating};
+use swarmlab_core::internal::project::{ReportSubject, StackReview};
+use swarmlab_core::internal::report::document::{self, Document, DocumentPart, Rating};
 
 use crate::args::{Color, Detail, ReportFile, ReportFormat, Reports};
 use crate::files::Readers;

@@ -2,8 +2,8 @@
 
 use std::io;
 
-use swarmlab_core::console::Console;
-use swarmlab_core::mask::{Audience, ValueMask};
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::mask::{Audience, ValueMask};
 
 use crate::args::{Color, Swarm};
 use crate::input::{self, DEFAULT_NODES};

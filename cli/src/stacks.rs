@@ -4,9 +4,9 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::project::{ProjectFacts, ProjectFile, StackProject, is_stack_file};
+use swarmlab_core::internal::project::{ProjectFacts, ProjectFile, StackProject, is_stack_file};
+use swarmlab_core::internal::shell::file_text;
 use swarmlab_core::scenario::Setting;
-use swarmlab_core::shell::file_text;
 
 use crate::args::Inputs;
 use crate::cluster::ClusterText;

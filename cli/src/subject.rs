@@ -4,11 +4,11 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::diagnostic::Diagnostics;
-use swarmlab_core::explore::batch::BatchInput;
-use swarmlab_core::project::{StackProject, StackReview, is_stack_file};
+use swarmlab_core::internal::diagnostic::Diagnostics;
+use swarmlab_core::internal::explore::batch::BatchInput;
+use swarmlab_core::internal::project::{StackProject, StackReview, is_stack_file};
+use swarmlab_core::internal::shell::quoted;
 use swarmlab_core::scenario::{ParsedScenario, Setting};
-use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::{Budget, RunOptions};
 
 use crate::args::{Color, DockerVersion, GeneratedClusterArgs, Inputs, Overrides};

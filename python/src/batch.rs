@@ -10,15 +10,17 @@ use std::sync::{Arc, Mutex, PoisonError};
 use pyo3::prelude::*;
 use serde_json::json;
 use swarmlab::records::{Journal, first_record, set_aside_superseded};
-use swarmlab_core::explore::batch::{self, Batch as _, Cursor, Invalid, Shard};
-use swarmlab_core::explore::check::{CaseResult, RebootRule, Search};
-use swarmlab_core::explore::check_batch::CaseBatch;
-use swarmlab_core::explore::document::{Extent, document};
-use swarmlab_core::explore::fault::{FailureKind, Kind};
-use swarmlab_core::explore::findings;
-use swarmlab_core::explore::sequences::{GoOn, SequenceBatch, SequenceResult, SequenceSearch};
-use swarmlab_core::explore::sweep::{self, Summary, Sweep, SweepBatch, Variation};
-use swarmlab_core::project::conclude_reviewed;
+use swarmlab_core::internal::explore::batch::{self, Batch as _, Cursor, Invalid, Shard};
+use swarmlab_core::internal::explore::check::{CaseResult, RebootRule, Search};
+use swarmlab_core::internal::explore::check_batch::CaseBatch;
+use swarmlab_core::internal::explore::document::{Extent, document};
+use swarmlab_core::internal::explore::fault::{FailureKind, Kind};
+use swarmlab_core::internal::explore::findings;
+use swarmlab_core::internal::explore::sequences::{
+    GoOn, SequenceBatch, SequenceResult, SequenceSearch,
+};
+use swarmlab_core::internal::explore::sweep::{self, Summary, Sweep, SweepBatch, Variation};
+use swarmlab_core::internal::project::conclude_reviewed;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Budget;
 

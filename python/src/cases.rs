@@ -4,7 +4,7 @@
 use pyo3::prelude::*;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
-use swarmlab_core::cases::{self, DrawnOperation, ServiceFeature};
+use swarmlab_core::internal::cases::{self, DrawnOperation, ServiceFeature};
 use swarmlab_core::lab::ServiceBuilder;
 
 use crate::error;

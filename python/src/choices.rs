@@ -1,8 +1,8 @@
 //! Choices, which Python has as the texts of their entries in a scenario file.
 
 use pyo3::prelude::*;
-use swarmlab_core::chance::{Choice, ChoiceList, ChoiceValue};
-use swarmlab_core::lab;
+use swarmlab_core::internal::chance::{Choice, ChoiceList, ChoiceValue};
+use swarmlab_core::internal::lab;
 use swarmlab_core::scenario::ParsedScenario;
 
 use crate::error;

@@ -5,10 +5,10 @@ use std::io;
 
 use pyo3::exceptions::PyValueError;
 use pyo3::{PyErr, PyResult, import_exception};
-use swarmlab_core::diagnostic::{Diagnostic, Diagnostics};
+use swarmlab_core::internal::diagnostic::{Diagnostic, Diagnostics};
+use swarmlab_core::internal::time::parse_duration;
 use swarmlab_core::lab::Error;
 use swarmlab_core::scenario::Setting;
-use swarmlab_core::time::parse_duration;
 
 import_exception!(docker_swarmlab.errors, SwarmlabError);
 import_exception!(docker_swarmlab.errors, ScenarioError);

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use pyo3::{PyErr, PyResult};
 use swarmlab::loader::{Loader, Refusal};
-use swarmlab_core::docker::call::files_of;
-use swarmlab_core::shell::HostShells;
+use swarmlab_core::internal::docker::call::files_of;
+use swarmlab_core::internal::shell::HostShells;
 
 use crate::error;
 

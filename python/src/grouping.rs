@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use pyo3::prelude::*;
+use swarmlab_core::internal::scenario::NodeGrouping;
 use swarmlab_core::lab::{Error, Labels};
-use swarmlab_core::scenario::NodeGrouping;
 
 use crate::error;
 

@@ -9,15 +9,15 @@ use std::time::Duration;
 use pyo3::prelude::*;
 use serde::Deserialize;
 use swarmlab::loader::Loader;
-use swarmlab_core::chance::TieRule;
-use swarmlab_core::diagnostic::Diagnostics;
-use swarmlab_core::explore::batch::{self, BatchInput};
+use swarmlab_core::internal::chance::TieRule;
+use swarmlab_core::internal::diagnostic::Diagnostics;
+use swarmlab_core::internal::explore::batch::{self, BatchInput};
+use swarmlab_core::internal::mask::ValueMask;
+use swarmlab_core::internal::scenario::{ParsedScenario, Scenario, Setting};
+use swarmlab_core::internal::simulation::{Budget, Options, RunOptions};
+use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::lab;
-use swarmlab_core::mask::ValueMask;
 use swarmlab_core::model::NodeRole;
-use swarmlab_core::scenario::{ParsedScenario, Scenario, Setting};
-use swarmlab_core::simulation::{Budget, Options, RunOptions};
-use swarmlab_core::time::SimTime;
 
 use crate::choices::{self, OpenChance};
 use crate::property::{self, PropertyFields};
@@ -71,7 +71,7 @@ impl Lab {
         // A tie rule that the options have no place for becomes a setting.
         let tie_rule = source.ties.map(parse_tie_rule).transpose()?;
         let (ties, ties_setting) = tie_rule
-            .map(swarmlab_core::scenario::tie_override)
+            .map(swarmlab_core::internal::scenario::tie_override)
             .unwrap_or_default();
         let settings: Vec<Setting> = source
             .settings

@@ -5,12 +5,13 @@ use std::time::Duration;
 use pyo3::prelude::*;
 use serde::Serialize;
 use swarmlab_core::experiment::{Experiment, ExperimentResult, MeasuredTopic};
-use swarmlab_core::explore::document::Extent;
-use swarmlab_core::explore::sweep::Variation;
+use swarmlab_core::internal::explore::document::Extent;
+use swarmlab_core::internal::explore::sweep::Variation;
+use swarmlab_core::internal::mask::{KnownValues, ValueMask};
+use swarmlab_core::internal::report::document::{Document, DocumentPart};
+use swarmlab_core::internal::{maintenance, plan, sizing};
+use swarmlab_core::lab;
 use swarmlab_core::lab::{Lose, SequenceFindings};
-use swarmlab_core::mask::{KnownValues, ValueMask};
-use swarmlab_core::report::document::{Document, DocumentPart};
-use swarmlab_core::{lab, maintenance, plan, sizing};
 
 use crate::batch::{Values, variations};
 use crate::error;

@@ -4,8 +4,8 @@
 //! value, the result is made again with the mask, which hides the value only where it is quoted.
 
 use pyo3::prelude::*;
-use swarmlab_core::mask::ValueMask;
-use swarmlab_core::report::document::{self, Document};
+use swarmlab_core::internal::mask::ValueMask;
+use swarmlab_core::internal::report::document::{self, Document};
 
 use crate::error;
 

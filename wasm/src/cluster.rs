@@ -1,8 +1,8 @@
 //! `swarmlab import` and `swarmlab plan` for the playground.
 
-use swarmlab_core::import::ImportView;
-use swarmlab_core::plan::{self, Deployment};
-use swarmlab_core::report::document::DocumentView;
+use swarmlab_core::internal::import::ImportView;
+use swarmlab_core::internal::plan::{self, Deployment};
+use swarmlab_core::internal::report::document::DocumentView;
 use wasm_bindgen::prelude::*;
 
 use crate::console::Console;

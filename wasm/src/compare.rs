@@ -1,8 +1,8 @@
 //! Compares two scenarios that the playground shows side by side.
 
-use swarmlab_core::explore::compare::{Comparing, ComparisonView};
+use swarmlab_core::internal::explore::compare::{Comparing, ComparisonView};
+use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::simulation::RunOptions;
-use swarmlab_core::time::SimTime;
 use wasm_bindgen::prelude::*;
 
 use crate::{parse_scenario, scenario_error, to_json};

@@ -1,11 +1,11 @@
 //! The console for browsers: the same as in `swarmlab shell`.
 
-use swarmlab_core::availability::running;
-use swarmlab_core::console::{self, CallerRequest};
-use swarmlab_core::report::timeline;
-use swarmlab_core::shell;
+use swarmlab_core::internal::availability::running;
+use swarmlab_core::internal::console::{self, CallerRequest};
+use swarmlab_core::internal::report::timeline;
+use swarmlab_core::internal::shell;
+use swarmlab_core::internal::view::incremental::IncrementalView;
 use swarmlab_core::simulation::Budget;
-use swarmlab_core::view::incremental::IncrementalView;
 use wasm_bindgen::prelude::*;
 
 use crate::{SOURCE_NAME, parse_scenario, scenario_error, to_json};

@@ -1,7 +1,7 @@
 //! Lessons for the playground.
 
-use swarmlab_core::course::{self, Error, Exercise, author};
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::course::{self, Error, Exercise, author};
+use swarmlab_core::internal::time::SimTime;
 use wasm_bindgen::prelude::*;
 
 use crate::console::Console;

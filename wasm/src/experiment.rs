@@ -1,6 +1,6 @@
 //! Experiments: their columns, changes to their file, and their result.
 
-use swarmlab_core::experiment::{
+use swarmlab_core::internal::experiment::{
     self, ExperimentBoard, ExperimentEdit, ExperimentTexts, ExperimentView, VariantNumber,
     VariantOutcome,
 };

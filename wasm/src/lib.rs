@@ -16,14 +16,14 @@ pub mod secrets;
 mod stories;
 
 use serde::Serialize;
-use swarmlab_core::availability::running;
-use swarmlab_core::diagnostic::Diagnostics;
+use swarmlab_core::internal::availability::running;
+use swarmlab_core::internal::diagnostic::Diagnostics;
+use swarmlab_core::internal::report::why;
+use swarmlab_core::internal::report::{timeline, traffic};
+use swarmlab_core::internal::simulation::{self, Options};
+use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::lab::Outcome;
-use swarmlab_core::report::why;
-use swarmlab_core::report::{timeline, traffic};
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::{self, Options};
-use swarmlab_core::time::SimTime;
 use wasm_bindgen::prelude::*;
 
 /// The file name used in diagnostics.

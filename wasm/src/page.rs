@@ -1,6 +1,6 @@
 //! Markdown pages for the playground.
 
-use swarmlab_core::pages::{self, MarkdownPage, PageBlock, PageRepair, PlaceholderKind};
+use swarmlab_core::internal::pages::{self, MarkdownPage, PageBlock, PageRepair, PlaceholderKind};
 use wasm_bindgen::prelude::*;
 
 use crate::console::Console;

@@ -4,16 +4,16 @@
 //! types are generated from them.
 
 use serde_json::Value;
-use swarmlab_core::console::Ahead;
-use swarmlab_core::diagnostic::Diagnostics;
-use swarmlab_core::ids::TaskId;
-use swarmlab_core::report::why::ExplanationView;
-use swarmlab_core::report::{json, timeline};
+use swarmlab_core::internal::console::Ahead;
+use swarmlab_core::internal::diagnostic::Diagnostics;
+use swarmlab_core::internal::ids::TaskId;
+use swarmlab_core::internal::report::why::ExplanationView;
+use swarmlab_core::internal::report::{json, timeline};
+use swarmlab_core::internal::time::SimTime;
+use swarmlab_core::internal::view::incremental::IncrementalView;
+use swarmlab_core::internal::view::{self, mechanism, narration, picture, reasons, requests};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::SimTime;
-use swarmlab_core::view::incremental::IncrementalView;
-use swarmlab_core::view::{self, mechanism, narration, picture, reasons, requests};
 use wasm_bindgen::prelude::*;
 
 use crate::console::Console;

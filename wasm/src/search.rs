@@ -1,13 +1,13 @@
 //! `swarmlab check` for the playground: finds faults that break a scenario, run by run, so that a
 //! page can show the progress.
 
-use swarmlab_core::diagnostic::Diagnostics;
-use swarmlab_core::explore::check::{
+use swarmlab_core::internal::diagnostic::Diagnostics;
+use swarmlab_core::internal::explore::check::{
     CaseResult, Check, CheckPlayer, RebootRule, Search as SearchOptions,
 };
-use swarmlab_core::explore::findings::Findings;
-use swarmlab_core::explore::summary::{CauseView, Sheet};
-use swarmlab_core::project::{CheckedInput, conclude_reviewed};
+use swarmlab_core::internal::explore::findings::Findings;
+use swarmlab_core::internal::explore::summary::{CauseView, Sheet};
+use swarmlab_core::internal::project::{CheckedInput, conclude_reviewed};
 use swarmlab_core::simulation::RunOptions;
 use wasm_bindgen::prelude::*;
 

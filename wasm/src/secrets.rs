@@ -1,7 +1,7 @@
 //! Keeps secrets out of what the playground shares, saves or stores.
 
 use serde::Deserialize;
-use swarmlab_core::mask::{Audience, PlaceholderRequest, SharedContent, find_secrets};
+use swarmlab_core::internal::mask::{Audience, PlaceholderRequest, SharedContent, find_secrets};
 use wasm_bindgen::prelude::*;
 
 use crate::{parse_scenario, to_json};
@@ -45,7 +45,7 @@ pub fn with_placeholders(yaml: &str, options: &str) -> Result<String, JsError> {
     request.page = options.page;
     request.files = options.files;
 
-    Ok(to_json(&swarmlab_core::mask::with_placeholders(
+    Ok(to_json(&swarmlab_core::internal::mask::with_placeholders(
         &scenario, &request,
     )))
 }

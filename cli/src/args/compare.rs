@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::scenario::Setting;
-use swarmlab_core::time::SimTime;
 
 use super::{ExplainFormat, StackOptions, Ties, moment};
 

@@ -1,7 +1,7 @@
 //! Arguments of `swarmlab explain`.
 
 use clap::Args;
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::time::SimTime;
 
 use super::{ExplainFormat, GeneratedClusterArgs, Inputs, Overrides, moment};
 

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use swarmlab_core::report::finding::FindingSeverity;
+use swarmlab_core::internal::report::finding::FindingSeverity;
 
 #[derive(Debug, Args)]
 pub(crate) struct Gate {

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use swarmlab_core::engine::EngineRelease;
+use swarmlab_core::internal::engine::EngineRelease;
 
 use super::{Engine, nodes};
 

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use swarmlab_core::report::finding::FindingSeverity;
+use swarmlab_core::internal::report::finding::FindingSeverity;
 
 use super::gate::severity;
 use super::{Reports, nodes};

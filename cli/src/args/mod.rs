@@ -32,12 +32,12 @@ mod sweep;
 use std::path::PathBuf;
 
 use clap::{Args, CommandFactory as _, Parser, Subcommand, ValueEnum};
-use swarmlab_core::chance::TieRule;
-use swarmlab_core::engine::{Image, Serving};
-use swarmlab_core::scenario::{NODE_COUNT_MAX, Scenario, Setting};
+use swarmlab_core::internal::chance::TieRule;
+use swarmlab_core::internal::engine::{Image, Serving};
+use swarmlab_core::internal::scenario::{NODE_COUNT_MAX, Scenario, Setting};
+use swarmlab_core::internal::time::{SimTime, parse_duration};
+use swarmlab_core::internal::units::{Bytes, Duration};
 use swarmlab_core::simulation::Budget;
-use swarmlab_core::time::{SimTime, parse_duration};
-use swarmlab_core::units::{Bytes, Duration};
 
 pub(crate) use check::{Check, CheckFormat};
 pub(crate) use compare::Compare;

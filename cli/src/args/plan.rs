@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::time::SimTime;
 
 use super::{Images, Reports, moment};
 

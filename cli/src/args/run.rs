@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use swarmlab_core::experiment::{Experiment, MeasuredTopic};
-use swarmlab_core::explore::sweep::Variation;
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::explore::sweep::Variation;
+use swarmlab_core::internal::time::SimTime;
 
 use super::sections::OUTPUT;
 use super::{Overrides, ReportFile, ReportFormat, moment, report_file};

@@ -1,8 +1,8 @@
 //! Arguments of `swarmlab size`.
 
 use clap::Args;
-use swarmlab_core::sizing::Lose;
-use swarmlab_core::units::{Bytes, Cpus};
+use swarmlab_core::internal::sizing::Lose;
+use swarmlab_core::internal::units::{Bytes, Cpus};
 
 use super::Reports;
 

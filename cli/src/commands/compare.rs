@@ -6,9 +6,9 @@ use std::path::Path;
 use std::slice;
 
 use serde::Serialize;
-use swarmlab_core::explore::compare::{self, Both, Comparing, Comparison};
-use swarmlab_core::report::problems::Problem;
-use swarmlab_core::report::verdict::Verdict;
+use swarmlab_core::internal::explore::compare::{self, Both, Comparing, Comparison};
+use swarmlab_core::internal::report::problems::Problem;
+use swarmlab_core::internal::report::verdict::Verdict;
 use swarmlab_core::scenario::{ParsedScenario, Setting};
 use swarmlab_core::simulation::RunOptions;
 

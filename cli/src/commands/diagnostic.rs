@@ -2,9 +2,9 @@
 
 use std::io::{self, Write};
 
-use swarmlab_core::diagnostic::{Code, nearest};
-use swarmlab_core::project::lint;
-use swarmlab_core::report::finding::FindingKind;
+use swarmlab_core::internal::diagnostic::{Code, nearest};
+use swarmlab_core::internal::project::lint;
+use swarmlab_core::internal::report::finding::FindingKind;
 
 use crate::args::{Color, Diagnostic};
 use crate::exit_code::ExitCode;

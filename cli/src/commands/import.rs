@@ -4,11 +4,11 @@ use std::borrow::Cow;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::diagnostic::Diagnostics;
-use swarmlab_core::import::{EarlierImport, ImportSummary};
-use swarmlab_core::mask::{Audience, PlaceholderRequest};
+use swarmlab_core::internal::diagnostic::Diagnostics;
+use swarmlab_core::internal::import::{EarlierImport, ImportSummary};
+use swarmlab_core::internal::mask::{Audience, PlaceholderRequest};
+use swarmlab_core::internal::shell::quoted;
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 
 use crate::args::{self, Color};

@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use swarmlab_core::diagnostic::nearest;
+use swarmlab_core::internal::diagnostic::nearest;
 
 use super::shell::{self, OnFailedLine};
 use crate::args::{Color, Learn};

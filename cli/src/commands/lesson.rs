@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use anstyle::{AnsiColor, Style};
-use swarmlab_core::course::{Error, LANGUAGES, LessonReport};
+use swarmlab_core::internal::course::{Error, LANGUAGES, LessonReport};
 
 use crate::args::{Color, Lesson, LessonCommand, LessonTest};
 use crate::exit_code::ExitCode;

@@ -5,8 +5,8 @@ use std::path::Path;
 
 use anstyle::{AnsiColor, Style};
 use similar::TextDiff;
-use swarmlab_core::project::lint::{FixedFile, LintOptions, LintReport};
-use swarmlab_core::report::document::Rating;
+use swarmlab_core::internal::project::lint::{FixedFile, LintOptions, LintReport};
+use swarmlab_core::internal::report::document::Rating;
 
 use crate::args::{self, Color, ReportFormat};
 use crate::exit_code::ExitCode;

@@ -3,9 +3,11 @@
 use std::io;
 use std::path::Path;
 
-use swarmlab_core::maintenance::{self, Error, Maintenance, MaintenanceOptions, Order, Rehearsal};
-use swarmlab_core::project::{ReportSubject, StackReview};
-use swarmlab_core::report::document::{Document, DocumentPart};
+use swarmlab_core::internal::maintenance::{
+    self, Error, Maintenance, MaintenanceOptions, Order, Rehearsal,
+};
+use swarmlab_core::internal::project::{ReportSubject, StackReview};
+use swarmlab_core::internal::report::document::{Document, DocumentPart};
 use swarmlab_core::simulation::RunOptions;
 
 use crate::args::{self, Color};

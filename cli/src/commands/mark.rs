@@ -4,10 +4,12 @@ use std::borrow::Cow;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::course::marks::{self, Mark, MarkedSession};
-use swarmlab_core::course::{Exercise, GoalState};
-use swarmlab_core::escape::cell;
-use swarmlab_core::report::document::{Document, DocumentPart, ListItem, Rating, Table, text};
+use swarmlab_core::internal::course::marks::{self, Mark, MarkedSession};
+use swarmlab_core::internal::course::{Exercise, GoalState};
+use swarmlab_core::internal::escape::cell;
+use swarmlab_core::internal::report::document::{
+    Document, DocumentPart, ListItem, Rating, Table, text,
+};
 
 use crate::args::{self, Color, MarkFormat};
 use crate::exit_code::ExitCode;

@@ -2,9 +2,9 @@
 
 use std::io;
 
-use swarmlab_core::mask::Audience;
-use swarmlab_core::plan::{self, DeploymentPlan, PlanOptions};
-use swarmlab_core::project::{ReportSubject, StackProject};
+use swarmlab_core::internal::mask::Audience;
+use swarmlab_core::internal::plan::{self, DeploymentPlan, PlanOptions};
+use swarmlab_core::internal::project::{ReportSubject, StackProject};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
 

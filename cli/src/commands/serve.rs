@@ -26,8 +26,8 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use swarmlab_core::console::{self, Console};
-use swarmlab_core::mask::Audience;
+use swarmlab_core::internal::console::{self, Console};
+use swarmlab_core::internal::mask::Audience;
 use tokio::net::TcpListener;
 use tokio::sync::{Notify, mpsc};
 

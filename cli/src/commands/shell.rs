@@ -18,11 +18,11 @@ use rustyline::hint::{Hinter, HistoryHinter};
 use rustyline::history::FileHistory;
 use rustyline::validate::Validator;
 use rustyline::{CompletionType, Config, Context, Editor, Helper};
-use swarmlab_core::console::{self, CallerRequest, Console};
-use swarmlab_core::mask::Audience;
+use swarmlab_core::internal::console::{self, CallerRequest, Console};
+use swarmlab_core::internal::mask::Audience;
+use swarmlab_core::internal::time::SimTime;
+use swarmlab_core::internal::{escape, shell};
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::time::SimTime;
-use swarmlab_core::{escape, shell};
 
 use crate::args::{Color, Shell};
 use crate::exit_code::ExitCode;

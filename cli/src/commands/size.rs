@@ -2,9 +2,9 @@
 
 use std::io;
 
-use swarmlab_core::project::{ReportSubject, StackProject, StackReview};
+use swarmlab_core::internal::project::{ReportSubject, StackProject, StackReview};
+use swarmlab_core::internal::sizing::{self, Lose, ResizableCluster, Sizing};
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::sizing::{self, Lose, ResizableCluster, Sizing};
 
 use crate::args::{self, Color};
 use crate::cluster;

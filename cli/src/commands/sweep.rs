@@ -7,10 +7,10 @@ use anstyle::{AnsiColor, Style};
 use serde::Serialize;
 use serde_json::Value;
 use serde_json::value::RawValue;
-use swarmlab_core::escape;
-use swarmlab_core::explore::sweep::{self, Summary, Sweep, SweepBatch};
-use swarmlab_core::report::json::SCHEMA_VERSION;
-use swarmlab_core::report::verdict::Assumption;
+use swarmlab_core::internal::escape;
+use swarmlab_core::internal::explore::sweep::{self, Summary, Sweep, SweepBatch};
+use swarmlab_core::internal::report::json::SCHEMA_VERSION;
+use swarmlab_core::internal::report::verdict::Assumption;
 
 use crate::args::{self, Color, SweepFormat};
 use crate::batch::{self, End, Sink};

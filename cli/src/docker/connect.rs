@@ -3,7 +3,7 @@
 use std::io;
 use std::process::Stdio;
 
-use swarmlab_core::shell::quoted;
+use swarmlab_core::internal::shell::quoted;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio::process::Command;

@@ -20,7 +20,7 @@ use hyper::header::HOST;
 use hyper::{Request, Response, StatusCode};
 use hyper_util::rt::TokioIo;
 use serde::Deserialize;
-use swarmlab_core::import::{InspectOutput, unnamed_networks};
+use swarmlab_core::internal::import::{InspectOutput, unnamed_networks};
 
 pub(crate) use endpoint::Endpoint;
 

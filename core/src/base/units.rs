@@ -350,7 +350,7 @@ fn parse_decimal(number: &str, scale: u64, excess: ExcessDigits) -> Option<u64> 
 }
 
 /// Formats a number of `10^-digits` parts as a decimal: 1500000000 with nine digits is `1.5`.
-pub(crate) fn decimal_text(parts: u64, digits: u32) -> String {
+pub fn decimal_text(parts: u64, digits: u32) -> String {
     let scale = 10u64.pow(digits);
     let whole = parts / scale;
     let fraction = parts % scale;

@@ -5,6 +5,7 @@
 //! in the tested code cannot hide in the test. A failing case is printed as a readable scene or
 //! plan; to keep it, write it out as a test of its own.
 
+mod generators;
 mod inputs;
 mod library;
 mod model;
@@ -14,7 +15,7 @@ mod scheduler;
 mod search;
 
 use proptest::prelude::*;
-use swarmlab_core::context::{Components, Settings, Ties};
+use swarmlab_core::internal::context::{Components, Settings, Ties};
 
 /// A short run still has this many cases, unless the full run has fewer.
 const SHORT_CASE_COUNT_MIN: u32 = 24;

@@ -9,7 +9,7 @@
 
 use proptest::prelude::*;
 use proptest::sample::select;
-use swarmlab_core::shell::quoted;
+use swarmlab_core::internal::shell::quoted;
 
 type Text = BoxedStrategy<String>;
 

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use proptest::prelude::*;
 use proptest::test_runner::TestRunner;
-use swarmlab_core::shell::{Files, Process, ProcessStep, Shell, parse};
+use swarmlab_core::internal::shell::{Files, Process, ProcessStep, Shell, parse};
 
 const EXIT_SYNTAX_ERROR: i32 = 2;
 

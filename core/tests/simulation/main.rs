@@ -16,9 +16,9 @@ mod what_if;
 
 use std::time::Duration;
 
+use swarmlab_core::internal::simulation::{Options, Simulation};
 use swarmlab_core::lab::{Lab, Outcome, Session, Verdict};
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::{Options, Simulation};
 
 /// Parses a scenario and starts its simulation. Panics with the diagnostics if either fails.
 fn simulation(text: &str, options: Options) -> (ParsedScenario, Simulation) {

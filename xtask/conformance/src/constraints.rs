@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use serde::Deserialize;
-use swarmlab_core::constraint::{self, NodeProperties};
-use swarmlab_core::ids::NodeId;
-use swarmlab_core::model::{
+use swarmlab_core::internal::constraint::{self, NodeProperties};
+use swarmlab_core::internal::ids::NodeId;
+use swarmlab_core::internal::model::{
     Annotations, Certificate, Engine, Labels, Meta, Node, NodeDescription, NodeRole, NodeSpec,
     NodeState, NodeStatus, Platform,
 };

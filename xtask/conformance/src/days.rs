@@ -2,10 +2,10 @@
 
 use anyhow::Context as _;
 use serde::Deserialize;
-use swarmlab_core::context::RecordKind;
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::time::{MINUTE, SECOND};
 use swarmlab_core::scenario::{Action, ParsedScenario};
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::{MINUTE, SECOND};
 
 use super::known::{
     ADDRESS_ORDER, CERTIFICATES, ENGINE, PLATFORMS, PROGRESS, Rule, STAND_IN_IMAGES,

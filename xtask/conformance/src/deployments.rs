@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 use serde_json::Value;
-use swarmlab_core::import::{InspectOutput, import};
-use swarmlab_core::plan::{Deployment, DeploymentPlan, PlanOptions, RiskKind};
+use swarmlab_core::internal::import::{InspectOutput, import};
+use swarmlab_core::internal::plan::{Deployment, DeploymentPlan, PlanOptions, RiskKind};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 

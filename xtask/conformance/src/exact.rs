@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::Deserialize;
-use swarmlab_core::ids::{NodeId, ServiceId};
-use swarmlab_core::kernel::World as _;
-use swarmlab_core::model::{
+use swarmlab_core::internal::ids::{NodeId, ServiceId};
+use swarmlab_core::internal::kernel::World as _;
+use swarmlab_core::internal::model::{
     Annotations, Availability, Engine, GenericRequest, GenericResource, Labels, NodeDescription,
     NodeSpec, NodeState, Placement, Platform, PortProtocol, PublishMode, ResourceAmounts,
     ResourceRequirements, Resources, TaskSpec, TaskState,
 };
-use swarmlab_core::swarm::Swarm;
+use swarmlab_core::internal::swarm::Swarm;
 
 use super::scene::{self, VectorTaskTemplate};
 use super::{Difference, Report, Source, Verdict};

@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 
 use anyhow::Context as _;
 use serde::Deserialize;
-use swarmlab_core::chance::{ChoiceKind, ChoiceValue};
-use swarmlab_core::model::{NodeRole, NodeState};
+use swarmlab_core::internal::chance::{ChoiceKind, ChoiceValue};
+use swarmlab_core::internal::model::{NodeRole, NodeState};
+use swarmlab_core::internal::time::{MILLISECOND, SimTime};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::{MILLISECOND, SimTime};
 
 use super::odds::{OutcomeCounts, fits};
 use super::{Difference, Report, Source, Verdict};

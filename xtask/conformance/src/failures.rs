@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use serde::Deserialize;
-use swarmlab_core::context::RecordKind;
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::model::TaskState;
+use swarmlab_core::internal::store::{Change, Delta};
+use swarmlab_core::internal::time::MILLISECOND;
 use swarmlab_core::lab::{Lab, Session};
-use swarmlab_core::model::TaskState;
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::store::{Change, Delta};
-use swarmlab_core::time::MILLISECOND;
 
 use super::{Difference, Report, Source, Verdict};
 

@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
-use swarmlab_core::report::traffic;
+use swarmlab_core::internal::report::traffic;
+use swarmlab_core::internal::simulation::{Options, Simulation};
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::{Options, Simulation};
 
 use super::{Difference, Report, Source, Verdict};
 
@@ -96,7 +96,7 @@ fn play(text: &str) -> Result<BTreeMap<String, Vec<u64>>, String> {
         };
         let mut run = Simulation::start(&scenario, &options.into()).map_err(|it| it.to_string())?;
         run.run_to_end();
-        if let Some(problem) = swarmlab_core::report::problems::of(&run, &[]).first() {
+        if let Some(problem) = swarmlab_core::internal::report::problems::of(&run, &[]).first() {
             return Err(problem.to_string());
         }
 

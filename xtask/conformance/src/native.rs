@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use serde::Serialize;
-use swarmlab_core::diagnostic::Diagnostics;
-use swarmlab_core::report::timeline;
+use swarmlab_core::internal::diagnostic::Diagnostics;
+use swarmlab_core::internal::report::timeline;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Context as _;
 use serde::Deserialize;
-use swarmlab_core::chance::{ChoiceList, TieRule};
-use swarmlab_core::ids::{IdTexts, NodeId};
+use swarmlab_core::internal::chance::{ChoiceList, TieRule};
+use swarmlab_core::internal::ids::{IdTexts, NodeId};
+use swarmlab_core::internal::time::{MILLISECOND, MINUTE, SECOND, SimTime};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::{MILLISECOND, MINUTE, SECOND, SimTime};
 
 use super::{Difference, Report, Source, Verdict};
 

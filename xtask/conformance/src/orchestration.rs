@@ -11,7 +11,7 @@ mod play;
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
-use swarmlab_core::model::{FailureAction, RestartCondition, TaskState, UpdateOrder};
+use swarmlab_core::internal::model::{FailureAction, RestartCondition, TaskState, UpdateOrder};
 
 use super::{Report, Source};
 

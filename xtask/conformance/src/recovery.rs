@@ -2,10 +2,10 @@
 
 use anyhow::Context as _;
 use serde::Deserialize;
-use swarmlab_core::chance::{Choice, ChoiceKind, ChoiceValue};
+use swarmlab_core::internal::chance::{Choice, ChoiceKind, ChoiceValue};
+use swarmlab_core::internal::time::{MILLISECOND, MINUTE, SimTime};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::{MILLISECOND, MINUTE, SimTime};
 
 use super::{Difference, Report, Source, Verdict};
 

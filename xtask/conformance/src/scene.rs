@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::context::{Components, Settings, Ties};
-use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
-use swarmlab_core::model::{
+use swarmlab_core::internal::context::{Components, Settings, Ties};
+use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::model::{
     Annotations, Endpoint, Network, NetworkAttachment, NetworkSpec, Node, NodeDescription,
     NodeRole, NodeSpec, NodeState, PortConfig, PortProtocol, PublishMode, Service, ServiceSpec,
     Task, TaskSpec, TaskState, TaskStatus, Text, Version,
 };
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::time::SimTime;
 
 /// The message that the allocator writes when a task is ready to be scheduled.
 const MESSAGE_PENDING: Text = Text::constant("pending task scheduling");

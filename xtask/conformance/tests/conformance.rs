@@ -7,7 +7,7 @@ use swarmlab_conformance::random::recording::{RandomRun, RandomStep};
 use swarmlab_conformance::{
     Source, Verdict, days, deployments, failures, mesh, odds, placement, random, run,
 };
-use swarmlab_core::chance::TieRule;
+use swarmlab_core::internal::chance::TieRule;
 
 #[test]
 fn the_counts_and_the_page_are_current() {

@@ -4,8 +4,8 @@ use swarmlab_conformance::recordings::{
     Recording, Step, UpdateStatus, choices, compare, judge, play,
 };
 use swarmlab_conformance::{Source, Verdict};
-use swarmlab_core::context::Choices;
-use swarmlab_core::model::TaskState;
+use swarmlab_core::internal::context::Choices;
+use swarmlab_core::internal::model::TaskState;
 
 /// Recordings that agree, one of a kind.
 const NAMES: [&str; 6] = [

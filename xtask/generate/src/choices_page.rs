@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use swarmlab_core::chance::{ChoiceKind, Race};
+use swarmlab_core::internal::chance::{ChoiceKind, Race};
 
 const CHOICES: &str = "\
 # Choices and races

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use swarmlab_core::diagnostic::{Code, Severity};
+use swarmlab_core::internal::diagnostic::{Code, Severity};
 
 const INTRODUCTION: &str = "\
 # Diagnostics

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use swarmlab_core::engine_bugs::EngineBug;
+use swarmlab_core::internal::engine_bugs::EngineBug;
 
 const BUGS: &str = "\
 # Bugs of engines

@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
-use swarmlab_core::report::finding::FindingKind;
-use swarmlab_core::report::verdict::AssumptionKind;
+use swarmlab_core::internal::report::finding::FindingKind;
+use swarmlab_core::internal::report::verdict::AssumptionKind;
 
 const FINDINGS: &str = "\
 # Findings and assumptions

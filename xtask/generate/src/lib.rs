@@ -63,7 +63,7 @@ impl Page {
 /// All generated files.
 pub fn pages() -> Vec<Page> {
     let schema = swarmlab_core::scenario::json_schema();
-    let types = swarmlab_core::playground_schema::json_schema();
+    let types = swarmlab_core::internal::playground_schema::json_schema();
     // The new list of message codes keeps those of the old one, and marks the unused as retired.
     let earlier_codes =
         std::fs::read_to_string(root().join(message_codes::PATH)).unwrap_or_default();
@@ -72,7 +72,7 @@ pub fn pages() -> Vec<Page> {
         Page::new("scenario.schema.json", format!("{schema:#}\n")),
         Page::new(
             "plan.schema.json",
-            format!("{:#}\n", swarmlab_core::plan::json_schema()),
+            format!("{:#}\n", swarmlab_core::internal::plan::json_schema()),
         ),
         Page::new("docs/reference/scenario.md", scenario_page::text(&schema)),
         Page::new("docs/reference/commands.md", commands_page::text()),

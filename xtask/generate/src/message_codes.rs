@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use swarmlab_core::message::{CatalogueEntry, catalog};
+use swarmlab_core::internal::message::{CatalogueEntry, catalog};
 
 pub(crate) const PATH: &str = "xtask/generate/message-codes.list";
 const RETIRED: &str = " (retired)";
@@ -44,7 +44,7 @@ fn signature(entry: &CatalogueEntry) -> String {
 #[cfg(test)]
 mod tests {
     use serde_json::{Value, json};
-    use swarmlab_core::message::Message;
+    use swarmlab_core::internal::message::Message;
 
     use super::*;
 

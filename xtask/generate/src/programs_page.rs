@@ -2,9 +2,9 @@
 
 use std::fmt::Write as _;
 
-use swarmlab_core::console::Console;
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::shell::PROGRAMS;
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::shell::PROGRAMS;
 use swarmlab_core::simulation::Budget;
 
 const INTRODUCTION: &str = "\

@@ -11,6 +11,20 @@ use anyhow::Context as _;
 const FOLDERS: [&str; 9] = [
     "base", "shell", "state", "manager", "node", "swarm", "docker", "run", "tools",
 ];
+/// The files beside the folders, which only list what the crate exports.
+const EXPORTS: [&str; 11] = [
+    "lib",
+    "experiment",
+    "internal",
+    "lab",
+    "model",
+    "report",
+    "results",
+    "scenario",
+    "simulation",
+    "strategies",
+    "values",
+];
 const CORE: &str = "core/src/";
 /// The folders within layers whose own modules have an order too.
 const NESTED: [&str; 6] = [
@@ -82,8 +96,8 @@ impl Layers {
             return Vec::new();
         };
         let folder = module[0];
-        // Tests and the root of the crate may use every layer.
-        if module.contains(&"tests") || folder == "lib" {
+        // Tests and the files that export items may use every layer.
+        if module.contains(&"tests") || matches!(module[..], [file] if EXPORTS.contains(&file)) {
             return Vec::new();
         }
 

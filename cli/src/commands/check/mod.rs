@@ -5,19 +5,19 @@ mod live;
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use swarmlab_core::explore::check::{RebootRule, Search};
-use swarmlab_core::explore::check_batch::CaseBatch;
-use swarmlab_core::explore::conclusion::{
+use swarmlab_core::internal::explore::check::{RebootRule, Search};
+use swarmlab_core::internal::explore::check_batch::CaseBatch;
+use swarmlab_core::internal::explore::conclusion::{
     ListedSearch, RemedyJob, ReportRequest, ReviewedInput, SearchReport, conclude,
 };
-use swarmlab_core::explore::document::Extent;
-use swarmlab_core::explore::fault::{FailureKind, Kind};
-use swarmlab_core::explore::sequences::{SequenceBatch, SequenceSearch};
-use swarmlab_core::mask::Audience;
-use swarmlab_core::project::{StackProject, StackReview};
-use swarmlab_core::report::document::Document;
-use swarmlab_core::report::metrics::prometheus;
-use swarmlab_core::report::verdict::Verdict;
+use swarmlab_core::internal::explore::document::Extent;
+use swarmlab_core::internal::explore::fault::{FailureKind, Kind};
+use swarmlab_core::internal::explore::sequences::{SequenceBatch, SequenceSearch};
+use swarmlab_core::internal::mask::Audience;
+use swarmlab_core::internal::project::{StackProject, StackReview};
+use swarmlab_core::internal::report::document::Document;
+use swarmlab_core::internal::report::metrics::prometheus;
+use swarmlab_core::internal::report::verdict::Verdict;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Budget;
 

@@ -3,13 +3,15 @@
 
 use std::fmt::Write as _;
 
-use swarmlab_core::console::Console;
-use swarmlab_core::course::{
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::course::{
     Error, Exercise, Goal, GoalState, GoalSubject, LessonVerdict, LessonView,
 };
-use swarmlab_core::report::finding::{self, FindingKind, FindingSeverity, FindingSubject};
+use swarmlab_core::internal::report::finding::{
+    self, FindingKind, FindingSeverity, FindingSubject,
+};
+use swarmlab_core::internal::time::{HOUR, SECOND};
 use swarmlab_core::simulation::Budget;
-use swarmlab_core::time::{HOUR, SECOND};
 
 use super::pager::{Pager, prose, transcript};
 use super::phrases::{self, Phrases};

@@ -7,12 +7,12 @@ use std::io;
 use std::path::Path;
 
 use serde::Serialize;
-use swarmlab_core::console::Console;
-use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::experiment::Experiment;
-use swarmlab_core::mask::{Audience, PlaceholderRequest, WithPlaceholders};
-use swarmlab_core::pages::{BlockFailure, MarkdownPage, PlayedPage};
-use swarmlab_core::report::problems::{self, Problem};
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::diagnostic::Diagnostics;
+use swarmlab_core::internal::mask::{Audience, PlaceholderRequest, WithPlaceholders};
+use swarmlab_core::internal::pages::{BlockFailure, MarkdownPage, PlayedPage};
+use swarmlab_core::internal::report::problems::{self, Problem};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Budget, RunOptions, Simulation};
 

@@ -5,8 +5,8 @@ use std::io;
 
 use serde::Serialize;
 use swarmlab_core::experiment::{Experiment, ExperimentResult};
-use swarmlab_core::report::document::Document;
-use swarmlab_core::report::json::SCHEMA_VERSION;
+use swarmlab_core::internal::report::document::Document;
+use swarmlab_core::internal::report::json::SCHEMA_VERSION;
 
 use super::request;
 use crate::args::{Color, Live, ReportFormat, Run, RunOutputMode};

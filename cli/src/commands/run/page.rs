@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use swarmlab_core::console::Console;
-use swarmlab_core::diagnostic::Diagnostics;
-use swarmlab_core::pages::{BlockRun, MarkdownPage, PlayedPage};
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::diagnostic::Diagnostics;
+use swarmlab_core::internal::pages::{BlockRun, MarkdownPage, PlayedPage};
+use swarmlab_core::internal::simulation::bring_files;
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::bring_files;
 
 use super::page_report::PageReport;
 use crate::args::{Color, Format, Run};

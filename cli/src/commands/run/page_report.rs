@@ -3,8 +3,10 @@
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use swarmlab_core::pages::{BlockFailure, BlockRun, MarkdownPage, PageBlock, PageRepairKind};
-use swarmlab_core::scenario::Scenario;
+use swarmlab_core::internal::pages::{
+    BlockFailure, BlockRun, MarkdownPage, PageBlock, PageRepairKind,
+};
+use swarmlab_core::internal::scenario::Scenario;
 
 use crate::args::Run;
 use crate::exit_code::ExitCode;

@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 use std::io;
 use std::path::Path;
 
-use swarmlab_core::explore::sweep::Variation;
+use swarmlab_core::internal::explore::sweep::Variation;
+use swarmlab_core::internal::shell::quoted;
 use swarmlab_core::scenario::Setting;
-use swarmlab_core::shell::quoted;
 
 use super::page;
 use crate::args::{Color, Overrides, Run};

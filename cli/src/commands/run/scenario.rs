@@ -2,15 +2,15 @@
 
 use std::io::{self, Write};
 
-use swarmlab_core::availability::running::AvailabilityWatch;
-use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::experiment::Experiment;
-use swarmlab_core::report::outcome::Outcome;
-use swarmlab_core::report::timeline::TimelineBuilder;
-use swarmlab_core::report::{json, traffic};
+use swarmlab_core::internal::availability::running::AvailabilityWatch;
+use swarmlab_core::internal::diagnostic::Diagnostics;
+use swarmlab_core::internal::report::outcome::Outcome;
+use swarmlab_core::internal::report::timeline::TimelineBuilder;
+use swarmlab_core::internal::report::{json, traffic};
+use swarmlab_core::internal::view::picture;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::view::picture;
 
 use super::experiment;
 use super::result::{Played, WhatIfResult};

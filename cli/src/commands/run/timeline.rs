@@ -3,9 +3,9 @@
 use std::io::{self, Write};
 
 use anstyle::{AnsiColor, Style};
-use swarmlab_core::report::document::wrapped;
-use swarmlab_core::report::timeline::{EntryKind, TimelineEntry};
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::report::document::wrapped;
+use swarmlab_core::internal::report::timeline::{EntryKind, TimelineEntry};
+use swarmlab_core::internal::time::SimTime;
 
 use crate::args::{Format, Run, RunOutputMode};
 use crate::report;

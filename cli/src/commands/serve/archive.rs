@@ -10,10 +10,10 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{HeaderValue, Method, Response, StatusCode};
-use swarmlab_core::api::to_base64;
-use swarmlab_core::console::Console;
-use swarmlab_core::docker::http::RequestTarget;
-use swarmlab_core::shell::{file_bytes, file_text};
+use swarmlab_core::internal::api::to_base64;
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::docker::http::RequestTarget;
+use swarmlab_core::internal::shell::{file_bytes, file_text};
 use tar::{Archive, Builder, EntryType, Header};
 
 use super::attach;

@@ -10,13 +10,13 @@ use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{Response, StatusCode, header};
 use serde::{Deserialize, Serialize};
-use swarmlab_core::agent::LogLine;
-use swarmlab_core::api::{ContainerConfig, Input, Waited, from_body};
-use swarmlab_core::docker::daemon::{Attachment, Until, is_shell};
-use swarmlab_core::docker::http::{
+use swarmlab_core::internal::agent::LogLine;
+use swarmlab_core::internal::api::{ContainerConfig, Input, Waited, from_body};
+use swarmlab_core::internal::docker::daemon::{Attachment, Until, is_shell};
+use swarmlab_core::internal::docker::http::{
     Request as CoreRequest, RequestTarget, Response as CoreResponse,
 };
-use swarmlab_core::shell::file_text;
+use swarmlab_core::internal::shell::file_text;
 use tokio::io::AsyncWriteExt as _;
 
 use super::State;

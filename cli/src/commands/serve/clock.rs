@@ -12,7 +12,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use serde::de::{MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
-use swarmlab_core::time::{EPOCH_UNIX_SECONDS, SimTime};
+use swarmlab_core::internal::time::{EPOCH_UNIX_SECONDS, SimTime};
 
 const SECOND_NS: i128 = 1_000_000_000;
 /// Shorter jumps are treated as rounding errors.

@@ -10,11 +10,11 @@ use std::io;
 use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{Response, StatusCode, header};
-use swarmlab_core::api::{ExecConfig, ExecInspect, ExecStart, ProcessConfig, from_body};
-use swarmlab_core::console::ExecSession;
-use swarmlab_core::docker::http::Response as CoreResponse;
-use swarmlab_core::shell::file_text;
-use swarmlab_core::simulation::TerminalInput;
+use swarmlab_core::internal::api::{ExecConfig, ExecInspect, ExecStart, ProcessConfig, from_body};
+use swarmlab_core::internal::console::ExecSession;
+use swarmlab_core::internal::docker::http::Response as CoreResponse;
+use swarmlab_core::internal::shell::file_text;
+use swarmlab_core::internal::simulation::TerminalInput;
 use tokio::io::AsyncWriteExt as _;
 
 use super::http::{Engine, engine_error, refuse, with_head};

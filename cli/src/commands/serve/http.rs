@@ -11,8 +11,8 @@ use axum::extract::{Request, State as Shared};
 use axum::http::request::Parts;
 use axum::http::{Response, StatusCode, header};
 use serde::Serialize;
-use swarmlab_core::api::{ErrorResponse, ExecCreated};
-use swarmlab_core::docker::http::{
+use swarmlab_core::internal::api::{ErrorResponse, ExecCreated};
+use swarmlab_core::internal::docker::http::{
     Request as CoreRequest, RequestTarget, Response as CoreResponse, headers,
 };
 

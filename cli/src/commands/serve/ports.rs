@@ -10,8 +10,8 @@ use axum::http::{Request, Response, StatusCode, Uri, header};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
-use swarmlab_core::console::PublishedPort;
-use swarmlab_core::shell::file_bytes;
+use swarmlab_core::internal::console::PublishedPort;
+use swarmlab_core::internal::shell::file_bytes;
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 

@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use axum::body::Body;
 use axum::http::Response;
-use swarmlab_core::docker::http::{
+use swarmlab_core::internal::docker::http::{
     Request as CoreRequest, RequestTarget, Response as CoreResponse,
 };
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::time::SimTime;
 
 use super::http::{Engine, get_body};
 use super::transport::{self, Encoding, PolledOutput};

@@ -5,7 +5,7 @@
 
 use std::io::{self, BufRead as _};
 
-use swarmlab_core::mask::Audience;
+use swarmlab_core::internal::mask::Audience;
 use tokio::sync::mpsc;
 
 use super::Served;

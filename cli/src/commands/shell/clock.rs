@@ -4,8 +4,8 @@ use std::io::{self, IsTerminal as _, Write as _};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use swarmlab_core::console::{Console, Interrupter, LiveTerminal};
-use swarmlab_core::time::MINUTE;
+use swarmlab_core::internal::console::{Console, Interrupter, LiveTerminal};
+use swarmlab_core::internal::time::MINUTE;
 
 use crate::args::Color;
 use crate::output::{self, complain};

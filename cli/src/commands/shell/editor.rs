@@ -5,8 +5,8 @@ use std::io::{self, IsTerminal as _};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use swarmlab_core::console::Console;
-use swarmlab_core::shell;
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::shell;
 
 use crate::files;
 

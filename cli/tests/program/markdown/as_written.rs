@@ -1,8 +1,8 @@
 //! Pages without marks, as authors of courses write them.
 
 use expect_test::expect;
-use swarmlab_core::console::Console;
-use swarmlab_core::pages::{BlockFailure, MarkdownPage};
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::pages::{BlockFailure, MarkdownPage};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Budget;
 

@@ -1,6 +1,6 @@
 //! A page that an earlier release has passed still passes.
 
-use swarmlab_core::pages::MarkdownPage;
+use swarmlab_core::internal::pages::MarkdownPage;
 
 use crate::markdown::as_written::page;
 use crate::markdown::pages::play;

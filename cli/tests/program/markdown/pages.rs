@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use expect_test::expect;
-use swarmlab_core::pages::MarkdownPage;
+use swarmlab_core::internal::pages::MarkdownPage;
 
 use crate::run_in;
 

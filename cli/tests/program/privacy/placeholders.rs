@@ -4,7 +4,7 @@ use std::process::Stdio;
 
 use expect_test::expect;
 use serde_json::Value;
-use swarmlab_core::mask::{Audience, PlaceholderRequest, with_placeholders};
+use swarmlab_core::internal::mask::{Audience, PlaceholderRequest, with_placeholders};
 use swarmlab_core::scenario::ParsedScenario;
 use tempfile::TempDir;
 

@@ -7,7 +7,7 @@ use expect_test::expect;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 use serde_json::{Value, json};
-use swarmlab_core::mask::ValueMask;
+use swarmlab_core::internal::mask::ValueMask;
 use swarmlab_core::scenario::ParsedScenario;
 
 use crate::run_in;

@@ -3,9 +3,9 @@
 use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::json;
-use swarmlab_core::console::Console;
-use swarmlab_core::import::may_hold_secrets;
-use swarmlab_core::mask::{
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::import::may_hold_secrets;
+use swarmlab_core::internal::mask::{
     Audience, PlaceholderRequest, SharedContent, find_secrets, with_placeholders,
 };
 use swarmlab_core::scenario::ParsedScenario;

@@ -4,9 +4,9 @@
 use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::Value;
-use swarmlab_core::explore::check::{Check, CheckPlayer, RebootRule, Search};
-use swarmlab_core::explore::findings::{Findings, ServiceCell, ServiceHarm};
-use swarmlab_core::project::CheckedInput;
+use swarmlab_core::internal::explore::check::{Check, CheckPlayer, RebootRule, Search};
+use swarmlab_core::internal::explore::findings::{Findings, ServiceCell, ServiceHarm};
+use swarmlab_core::internal::project::CheckedInput;
 use swarmlab_core::simulation::RunOptions;
 
 use crate::remedies::advice::{Owner, one_line, service};

@@ -6,8 +6,8 @@ use std::process::Command;
 use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::{Value, json};
+use swarmlab_core::internal::project::lint::LintView;
 use swarmlab_core::lab::Lab;
-use swarmlab_core::project::lint::LintView;
 
 use crate::stack_files::projects::Project;
 use crate::{law_case_count, run_in};

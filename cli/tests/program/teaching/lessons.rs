@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use expect_test::{expect, expect_file};
-use swarmlab_core::course::{self, Exercise, LessonVerdict};
+use swarmlab_core::internal::course::{self, Exercise, LessonVerdict};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Budget;
 

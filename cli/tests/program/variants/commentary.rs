@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 use serde_json::{Value, json};
-use swarmlab_core::experiment::{Experiment, ExperimentEdit, MeasuredTopic};
+use swarmlab_core::internal::experiment::{Experiment, ExperimentEdit, MeasuredTopic};
 use swarmlab_core::scenario::{ParsedScenario, ScenarioText};
 use swarmlab_core::simulation::RunOptions;
 

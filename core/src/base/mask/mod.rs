@@ -13,10 +13,10 @@ use super::diagnostic::{Diagnostic, Span};
 
 /// Takes the values of variables out of the texts that a report quotes. The default hides nothing.
 ///
-/// Give it to a scenario with [`set_mask`](crate::scenario::ParsedScenario::set_mask).
+/// Give it to a scenario with [`set_mask`](crate::run::scenario::ParsedScenario::set_mask).
 ///
 /// ```
-/// use swarmlab_core::mask::ValueMask;
+/// use swarmlab_core::values::ValueMask;
 /// use swarmlab_core::scenario::ParsedScenario;
 ///
 /// let text = "

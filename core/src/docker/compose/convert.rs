@@ -165,7 +165,7 @@ fn files(stack: &str, objects: &Objects) -> Vec<StackFile> {
 
 /// A service with its spec.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct ConvertedService {
+pub struct ConvertedService {
     /// The service's name in the file.
     pub(crate) key: String,
     /// The spec, with the names of secrets, configs and networks instead of their ids.
@@ -179,7 +179,7 @@ pub(crate) struct ConvertedService {
 }
 
 /// Converts a service of a stack.
-pub(crate) fn convert_service(
+pub fn convert_service(
     stack: &str,
     service: &ServiceConfig,
     config: &StackConfig,

@@ -6,9 +6,9 @@ use crate::docker::cli::ClientRelease;
 
 /// An error in a stack file, or a missing object that it refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct ComposeError {
+pub struct ComposeError {
     /// Docker's message.
-    pub(crate) message: String,
+    pub message: String,
     /// The file, if known.
     pub(crate) file: String,
     /// The location in the file, if known.

@@ -61,7 +61,7 @@ pub enum Purpose {
 }
 
 /// Loads and merges stack files; later ones override earlier ones.
-pub(crate) fn load_files(
+pub fn load_files(
     client: &HostShells,
     names: &[String],
     purpose: Purpose,

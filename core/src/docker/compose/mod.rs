@@ -41,16 +41,17 @@ mod value;
 mod volume;
 mod yaml;
 
-pub(crate) use convert::{ConvertedService, convert_service, sort_ports_fully};
+pub(crate) use convert::{ConvertedService, sort_ports_fully};
 pub use convert::{
-    LABEL_IMAGE, StackFile, StackNetwork, StackNetworks, configs, networks, scoped, secrets,
+    LABEL_IMAGE, StackFile, StackNetwork, StackNetworks, configs, convert_service, networks,
+    scoped, secrets,
 };
 pub(crate) use error::ComposeError;
 pub(crate) use literal::LiteralText;
 pub(crate) use load::{
-    FileUse, env_files, file_uses, load_files, parse_env_line, referred_files, require_images,
+    FileUse, env_files, file_uses, parse_env_line, referred_files, require_images,
 };
-pub use load::{Purpose, further_files};
+pub use load::{Purpose, further_files, load_files};
 pub(crate) use outline::StackOutline;
 pub(crate) use rewrite::{TreeEdit, comment_on, rewrite};
 pub(crate) use single_engine::{commands_for, files_for, shell_for};

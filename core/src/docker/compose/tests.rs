@@ -4,7 +4,7 @@
 use serde_json::{Value, json};
 
 use super::schema::{KeyEffect, Others, Schema};
-use super::{Purpose, configs, load, networks, secrets, service, tables};
+use super::{Purpose, configs, convert_service, load_files, networks, secrets, tables};
 use crate::base::collections::BTreeSet;
 use crate::shell::HostShells;
 
@@ -70,8 +70,8 @@ fn deployed(path: &str, value: Value) -> Option<String> {
     ] {
         client.give(name, text);
     }
-    let config = load(&client, &["stack.yml".to_owned()], Purpose::Deploy).ok()?;
-    let spec = service("s", &config.services[0], &config).map_err(|it| it.message);
+    let config = load_files(&client, &["stack.yml".to_owned()], Purpose::Deploy).ok()?;
+    let spec = convert_service("s", &config.services[0], &config).map_err(|it| it.message);
     Some(format!(
         "{:?}",
         (

@@ -1,21 +1,5 @@
 //! The scenario file: a cluster, steps, traffic and expectations.
 //!
-//! [`ParsedScenario::parse`] returns a value with all names resolved and all defaults filled in, or
-//! diagnostics with positions. It does not depend on the simulation: whether a service exists or a
-//! docker command is valid is only known during a run, and [`Step::place`] lets later errors point
-//! into the file.
-//!
-//! ```
-//! use swarmlab_core::scenario::ParsedScenario;
-//!
-//! let text = "{cluster: {managers: 1, workers: 2}, steps: [{at: 10s, crash: worker1}]}";
-//! let (mut scenario, _warnings) = ParsedScenario::parse(text)?;
-//! assert_eq!((scenario.nodes.len(), scenario.steps.len()), (3, 1));
-//! scenario.seed = 7;
-//! assert!(scenario.to_yaml().contains("seed: 7"));
-//! # Ok::<(), swarmlab_core::values::Diagnostics>(())
-//! ```
-//!
 //! There are two sets of types. The private ones (`ClusterFile`, `StepFile`, ...) mirror the file
 //! key by key; serde reads and writes them, the JSON Schema is generated from them, and editors
 //! show their doc comments. The public ones ([`NodeSetup`], [`Step`], ...) are used by the rest of
@@ -65,12 +49,11 @@ pub(crate) use action::{
     RegistryAction, SHUTDOWN_NS, SshCall, Verb, addressed, has_label, host_of, role_hint,
 };
 pub use action::{Action, FaultKind, FaultTarget};
-pub(crate) use cluster::{CapacityKey, MachinesFile, default_address};
-pub use cluster::{ClusterBuilder, NodeBuilder, node};
+pub(crate) use cluster::{CapacityKey, MachinesFile};
+pub use cluster::{ClusterBuilder, NodeBuilder, default_address, node};
 pub(crate) use edit::{LINE_EDIT, ScenarioEdit, is_zone_name, twin};
 pub(crate) use engines::OwnEngine;
 pub use existing::{Existing, Located};
-#[doc(hidden)]
 pub use expect::NodeGrouping;
 pub use expect::{
     Claim, Expectation, NodeClaim, OutputClaim, PageClaim, PlacementClaim, ServiceClaim, TaskClaim,
@@ -99,7 +82,6 @@ pub(crate) use snapshot::{ImportedFailure, ImportedNode, ImportedService, Import
 pub(crate) use spec_patch::SpecPatch;
 pub use step::Step;
 pub(crate) use teaching::{AnswerKind, FIRST_REVISION, HelpUsed, Teaching};
-#[doc(hidden)]
 pub use texts::{ExperimentNote, ExperimentTexts};
 pub use ties::tie_override;
 pub use timing::Timing;

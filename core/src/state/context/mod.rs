@@ -43,7 +43,6 @@ use std::sync::Arc;
 use crate::base::budget::Meter;
 use crate::base::collections::{BTreeMap, FlatMap};
 use crate::base::ids::{IdTexts, NodeId, ServiceId, TaskId};
-#[doc(hidden)]
 pub use crate::base::kernel::{EventQueue, Timer};
 use crate::base::mask::ValueMask;
 use crate::base::rng::Stream;

@@ -5,16 +5,6 @@
 //! all tasks of a service refer to the same one.
 //!
 //! Fields that only matter to a real engine are in [`RuntimeOptions`].
-//!
-//! ```
-//! use swarmlab_core::lab::{ClusterBuilder, Lab, node};
-//! use swarmlab_core::model::{Availability, NodeRole};
-//!
-//! let swarm = Lab::new(ClusterBuilder::new().manager(node("m").drained())).start()?;
-//! let manager = &swarm.nodes()[0];
-//! assert_eq!((manager.role, manager.availability), (NodeRole::Manager, Availability::Drain));
-//! # Ok::<(), swarmlab_core::lab::Error>(())
-//! ```
 
 mod address;
 mod cluster;

@@ -1,22 +1,5 @@
 //! Runs the variants of a scenario, and compares their outcomes side by side.
 //!
-//! ```
-//! use swarmlab_core::experiment::Experiment;
-//! use swarmlab_core::scenario::ParsedScenario;
-//!
-//! let (scenario, _) = ParsedScenario::parse(
-//!     "
-//!     cluster: {managers: 3}
-//!     steps: [{at: 10s, crash: manager2}, {crash: manager3}]
-//!     variants: [{name: three}, {name: five, set: [managers=5]}]
-//!     ",
-//! )?;
-//! let result = Experiment::of(&scenario, &Default::default())?.seeds(10).run();
-//! assert!(result.variants[0].answer.to_string().starts_with("The quorum is lost"));
-//! assert!(result.variants[1].answer.to_string().starts_with("The quorum is kept"));
-//! # Ok::<(), swarmlab_core::diagnostic::Diagnostics>(())
-//! ```
-//!
 //! `columns` lists the variants, `labels` names them, and `story` tells what they
 //! share. `shown_runs` plays the runs that a report shows, and `playback` those of the playground.
 //! `clients` adds requests to a scenario that has none, from the `first_answers` of its ports on.
@@ -47,9 +30,7 @@ mod tags;
 mod untried;
 
 pub use editor::{ExperimentEdit, ExperimentView, VariantView};
-#[doc(hidden)]
 pub use numbers::VariantNumber;
-#[doc(hidden)]
 pub use playback::ExperimentPlayback;
 
 pub use crate::run::report::rules::{StatedRule, SwarmRule};
@@ -57,11 +38,8 @@ pub use crate::run::report::timetable::{
     Timetable, TimetableCell, TimetableContainer, TimetableCount, TimetableRow, TimetableRowKind,
 };
 pub use crate::run::scenario::MeasuredTopic;
-#[doc(hidden)]
 pub use crate::run::scenario::{ExperimentNote, ExperimentTexts};
-#[doc(hidden)]
 pub use crate::run::view::playback::{CommentText, PlaybackStop, StopComment, StopEvent};
-#[doc(hidden)]
 pub use crate::tools::variants::{
     BoardAnswer, BoardFact, BoardHeadline, BoardRun, ExperimentBoard,
 };

@@ -5,7 +5,7 @@
 //! the number of cases; `cargo xtask fuzz` runs as long as you like.
 
 use proptest::prelude::*;
-use swarmlab_core::import::{InspectOutput, import};
+use swarmlab_core::internal::import::{InspectOutput, import};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 

@@ -1,10 +1,10 @@
 //! An event gives the same run as a step, as a change, in a line of `--if` and in the shell. There
 //! are so few events and kinds of names that the law tries all pairs.
 
-use swarmlab_core::console::Console;
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::scenario::{ParsedScenario, ScenarioText, Setting};
 use swarmlab_core::simulation::{Budget, RunOptions, Simulation};
-use swarmlab_core::time::SimTime;
 
 const STORY: &str = "
 ties: seeded

@@ -5,12 +5,12 @@ use std::sync::LazyLock;
 
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
+use swarmlab_core::internal::docker::http::Request;
+use swarmlab_core::internal::shell::quoted;
+use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::RunOptions;
 use swarmlab_core::simulation::{Budget, Simulation};
-use swarmlab_core::terminal::Request;
-use swarmlab_core::time::SimTime;
 
 use crate::inputs::broken::{breaks, broken, config};
 

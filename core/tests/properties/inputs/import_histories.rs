@@ -4,9 +4,9 @@
 use std::fmt::Write as _;
 
 use proptest::prelude::*;
-use swarmlab_core::context::RecordKind;
-use swarmlab_core::import::{InspectOutput, import};
-use swarmlab_core::plan::{Deployment, DeploymentPlan, PlanOptions, RiskKind};
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::import::{InspectOutput, import};
+use swarmlab_core::internal::plan::{Deployment, DeploymentPlan, PlanOptions, RiskKind};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 

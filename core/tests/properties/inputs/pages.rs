@@ -5,9 +5,9 @@ use std::fmt::Write as _;
 use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::json;
-use swarmlab_core::console::Console;
-use swarmlab_core::pages::{BlockRun, MarkdownPage, ShownReason};
-use swarmlab_core::report::outcome::Outcome;
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::pages::{BlockRun, MarkdownPage, ShownReason};
+use swarmlab_core::internal::report::outcome::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Budget;
 

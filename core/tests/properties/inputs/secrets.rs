@@ -3,10 +3,10 @@
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use serde_json::{Value, json};
-use swarmlab_core::import::{InspectOutput, import};
+use swarmlab_core::internal::import::{InspectOutput, import};
+use swarmlab_core::internal::plan::{self, Deployment, DeploymentPlan, PlanOptions};
+use swarmlab_core::internal::report::document::{self, Document};
 use swarmlab_core::lab::Lab;
-use swarmlab_core::plan::{self, Deployment, DeploymentPlan, PlanOptions};
-use swarmlab_core::report::document::{self, Document};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 

@@ -1,9 +1,9 @@
 //! No stack file causes a panic, and printed stacks can be loaded again.
 
 use proptest::prelude::*;
-use swarmlab_core::docker::compose::Purpose;
-use swarmlab_core::shell::HostShells;
-use swarmlab_core::stack;
+use swarmlab_core::internal::docker::compose;
+use swarmlab_core::internal::docker::compose::Purpose;
+use swarmlab_core::internal::shell::HostShells;
 
 use crate::inputs::broken::{breaks, broken, config};
 
@@ -26,7 +26,7 @@ fn try_all(text: &str, is_good: bool) {
     let mut client = HostShells::default();
     client.write("x.yml", text);
     let names = ["x.yml".to_owned()];
-    let _ = stack::further_files(&client, &names);
+    let _ = compose::further_files(&client, &names);
     for purpose in [
         Purpose::Deploy,
         Purpose::Print { interpolates: true },
@@ -34,20 +34,20 @@ fn try_all(text: &str, is_good: bool) {
             interpolates: false,
         },
     ] {
-        let Ok(config) = stack::load(&client, &names, purpose) else {
+        let Ok(config) = compose::load_files(&client, &names, purpose) else {
             continue;
         };
-        let _ = stack::networks("s", &config);
+        let _ = compose::networks("s", &config);
         for service in &config.services {
-            let _ = stack::service("s", service, &config);
+            let _ = compose::convert_service("s", service, &config);
         }
-        let printed = stack::to_yaml(&config);
+        let printed = compose::to_yaml(&config);
         if purpose == (Purpose::Print { interpolates: true }) {
             // Dollar signs from substituted variables would be substituted again.
             client.write("y.yml", printed.replace('$', "$$"));
-            let again = stack::load(&client, &["y.yml".to_owned()], purpose);
+            let again = compose::load_files(&client, &["y.yml".to_owned()], purpose);
             match again {
-                Ok(again) => assert!(!is_good || stack::to_yaml(&again) == printed, "{printed}"),
+                Ok(again) => assert!(!is_good || compose::to_yaml(&again) == printed, "{printed}"),
                 Err(error) => assert!(!is_good, "{}\n{printed}", error.message),
             }
         }
@@ -68,7 +68,7 @@ proptest! {
     fn any_text_is_an_answer(text in "\\PC{0,200}") {
         let mut client = HostShells::default();
         client.write("x.yml", text.as_str());
-        let _ = stack::load(&client, &["x.yml".to_owned()], Purpose::Deploy);
+        let _ = compose::load_files(&client, &["x.yml".to_owned()], Purpose::Deploy);
     }
 
     #[test]

@@ -12,11 +12,13 @@ use proptest::sample::{select, subsequence};
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{TestError, TestRunner};
 use serde_json::{Value, json};
+use swarmlab_core::internal::model::{
+    Availability, FailureAction, NodeRole, RestartCondition, UpdateOrder,
+};
 use swarmlab_core::lab::{
     ClusterBuilder, DeployMode, Error, Lab, NodeSnapshot, Operation, Property, ServiceBuilder,
     Session, node,
 };
-use swarmlab_core::model::{Availability, FailureAction, NodeRole, RestartCondition, UpdateOrder};
 use swarmlab_core::strategies::{
     DrawnOperation, ServiceFeature, any_clusters, placements, placements_on, services_on, stories,
 };

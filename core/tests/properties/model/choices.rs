@@ -6,9 +6,9 @@ use std::fmt::Write as _;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
-use swarmlab_core::chance::{ChoiceKind, ChoiceMade, ChoiceOptions, Race};
+use swarmlab_core::internal::chance::{ChoiceKind, ChoiceMade, ChoiceOptions, Race};
+use swarmlab_core::internal::model::TaskState;
 use swarmlab_core::lab::Outcome;
-use swarmlab_core::model::TaskState;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 

@@ -5,12 +5,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::context::{Components, Record, Settings};
-use swarmlab_core::kernel::{Fingerprint, History, World};
-use swarmlab_core::store::Store;
-use swarmlab_core::strategies::{Driver, Plan, PlanStep, plan};
-use swarmlab_core::time::{MILLISECOND, SimTime};
+use swarmlab_core::internal::context::{Components, Record, Settings};
+use swarmlab_core::internal::kernel::{Fingerprint, History, World};
+use swarmlab_core::internal::store::Store;
+use swarmlab_core::internal::time::{MILLISECOND, SimTime};
 
+use crate::generators::{Driver, Plan, PlanStep, plan};
 use crate::{cases, settings};
 
 /// A swarm to which the steps of plans are applied as inputs.

@@ -7,12 +7,12 @@ use std::fmt::Write as _;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::context::RecordKind;
-use swarmlab_core::model::{NodeState, Task, TaskState};
-use swarmlab_core::report::stalls::{self, StallKind};
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::model::{NodeState, Task, TaskState};
+use swarmlab_core::internal::report::stalls::{self, StallKind};
+use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::SimTime;
 
 use crate::cases;
 

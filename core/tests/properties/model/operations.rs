@@ -1,16 +1,16 @@
 //! Plans of operators' commands: they can be saved as scenarios, and updates keep their guarantees.
 
 use proptest::prelude::*;
-use swarmlab_core::context::Settings;
-use swarmlab_core::model::{ServiceMode, TaskState};
+use swarmlab_core::internal::context::Settings;
+use swarmlab_core::internal::model::{ServiceMode, TaskState};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::strategies::{self, Plan};
 
 use crate::cases;
+use crate::generators::{self, Plan};
 
 fn any_plan() -> impl Strategy<Value = Plan> {
-    prop_oneof![3 => strategies::operations(), 1 => strategies::plan()]
+    prop_oneof![3 => generators::operations(), 1 => generators::plan()]
 }
 
 proptest! {
@@ -32,7 +32,7 @@ proptest! {
     /// is replaced by the next one before its task runs, that task stays until a later one does
     /// (`updateTask` in SwarmKit's `updater.go` returns at once when it is stopped).
     #[test]
-    fn a_service_never_has_more_wanted_tasks_than_its_update_needs(plan in strategies::operations()) {
+    fn a_service_never_has_more_wanted_tasks_than_its_update_needs(plan in generators::operations()) {
         let swarm = plan.play();
         let store = &swarm.simulation().swarm().kernel.store;
         let scenario = plan.to_scenario();
@@ -51,9 +51,9 @@ proptest! {
 
     /// The driver that writes to the store supports the same steps.
     #[test]
-    fn operations_come_to_an_end_in_the_store_as_well(plan in strategies::operations()) {
+    fn operations_come_to_an_end_in_the_store_as_well(plan in generators::operations()) {
         let settings = Settings::default();
-        let first = strategies::run(&plan, settings.clone());
-        prop_assert_eq!(first.fingerprint(), strategies::run(&plan, settings).fingerprint());
+        let first = generators::run(&plan, settings.clone());
+        prop_assert_eq!(first.fingerprint(), generators::run(&plan, settings).fingerprint());
     }
 }

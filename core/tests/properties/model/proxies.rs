@@ -6,8 +6,8 @@ use expect_test::expect;
 use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::{Value, json};
-use swarmlab_core::context::RecordKind;
-use swarmlab_core::report::outcome::Outcome;
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::report::outcome::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 

@@ -2,8 +2,8 @@
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::kernel::EventQueue;
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::kernel::EventQueue;
+use swarmlab_core::internal::time::SimTime;
 
 use crate::cases;
 

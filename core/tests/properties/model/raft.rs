@@ -6,15 +6,15 @@ use std::collections::BTreeMap;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::context::Event;
-use swarmlab_core::ids::NodeId;
-use swarmlab_core::kernel::EventQueue;
-use swarmlab_core::network::{HostNetwork, Partition};
-use swarmlab_core::raft::{
+use swarmlab_core::internal::context::Event;
+use swarmlab_core::internal::ids::NodeId;
+use swarmlab_core::internal::kernel::EventQueue;
+use swarmlab_core::internal::network::{HostNetwork, Partition};
+use swarmlab_core::internal::raft::{
     Group, Index, MemberId, Payload, ProcessState, Role, Snapshots, Surroundings, TICK_NS, Term,
 };
-use swarmlab_core::rng::Stream;
-use swarmlab_core::time::{DAY, MILLISECOND, SimTime};
+use swarmlab_core::internal::rng::Stream;
+use swarmlab_core::internal::time::{DAY, MILLISECOND, SimTime};
 
 use crate::cases;
 

@@ -8,10 +8,10 @@ use std::fmt::Write as _;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::model::{NodeState, TaskState};
+use swarmlab_core::internal::model::{NodeState, TaskState};
+use swarmlab_core::internal::time::{SECOND, SimTime};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::{SECOND, SimTime};
 
 use crate::cases;
 

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use proptest::prelude::*;
-use swarmlab_core::context::{Components, Settings, Ties};
-use swarmlab_core::kernel::World as _;
-use swarmlab_core::model::{ServiceMode, SlotKey, Task, TaskState};
-use swarmlab_core::strategies::{self, Driver, cluster, plan, plan_with, service};
-use swarmlab_core::swarm::Swarm;
-use swarmlab_core::time::MINUTE;
+use swarmlab_core::internal::context::{Components, Settings, Ties};
+use swarmlab_core::internal::kernel::World as _;
+use swarmlab_core::internal::model::{ServiceMode, SlotKey, Task, TaskState};
+use swarmlab_core::internal::swarm::Swarm;
+use swarmlab_core::internal::time::MINUTE;
 
+use crate::generators::{self, Driver, cluster, plan, plan_with, service};
 use crate::scheduler::scene::{picture, task_writes};
 use crate::{cases, settings};
 
@@ -39,7 +39,7 @@ proptest! {
 
     #[test]
     fn no_task_goes_backwards(plan in plan(), settings in settings(Components::ALL)) {
-        let mut swarm = strategies::run(&plan, settings);
+        let mut swarm = generators::run(&plan, settings);
         for write in task_writes(&swarm.take_records()) {
             let (old, new) = (&write.old, &write.new);
             prop_assert!(old.status.state <= new.status.state, "{write:?}");
@@ -55,7 +55,7 @@ proptest! {
         plan in plan(),
         settings in settings(Components::ALL),
     ) {
-        let mut swarm = strategies::run(&plan, settings);
+        let mut swarm = generators::run(&plan, settings);
         settle_placement(&mut swarm);
         let (store, cluster) = (&swarm.kernel.store, picture(&swarm));
         for service in store.services() {
@@ -121,13 +121,13 @@ proptest! {
 
     #[test]
     fn the_same_seed_gives_the_same_trace(plan in plan(), settings in settings(Components::ALL)) {
-        let first = strategies::run(&plan, settings.clone());
-        let second = strategies::run(&plan, settings.clone());
+        let first = generators::run(&plan, settings.clone());
+        let second = generators::run(&plan, settings.clone());
         prop_assert_eq!(first.fingerprint(), second.fingerprint());
         // With ties broken by name, the seed only affects ID texts. The trace has one only in
         // Docker's error for a port that is taken.
         if settings.ties == Ties::ByName {
-            let mut other = strategies::run(&plan, Settings { seed: settings.seed ^ 1, ..settings });
+            let mut other = generators::run(&plan, Settings { seed: settings.seed ^ 1, ..settings });
             let is_same = first.fingerprint() == other.fingerprint();
             let mut records = other.kernel.trace.take_records().into_iter();
             let is_explained = is_same || records.any(|it| format!("{it:?}").contains("port is already allocated"));

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use proptest::prelude::*;
+use swarmlab_core::internal::shell::quoted;
 use swarmlab_core::lab::Lab;
-use swarmlab_core::shell::quoted;
 
 /// Commands that can run ahead of time.
 const PURE: &[&str] = &[

@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
-use swarmlab_core::model::{
+use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::model::{
     Annotations, Node, NodeRole, Service, ServiceSpec, SlotKey, Task, TaskSpec,
 };
-use swarmlab_core::store::{Store, Transaction};
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::store::{Store, Transaction};
+use swarmlab_core::internal::time::SimTime;
 
 use crate::cases;
 

@@ -10,14 +10,14 @@ use std::sync::Arc;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::context::{Record, RecordKind};
-use swarmlab_core::model::{
+use swarmlab_core::internal::context::{Record, RecordKind};
+use swarmlab_core::internal::model::{
     Availability, NodeState, RestartCondition, Service, ServiceMode, Task, TaskState,
 };
+use swarmlab_core::internal::store::{Change, Delta};
+use swarmlab_core::internal::time::{MINUTE, SimTime};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::store::{Change, Delta};
-use swarmlab_core::time::{MINUTE, SimTime};
 
 use crate::premise::{assert_premise, cases};
 

@@ -6,13 +6,13 @@ use std::fmt::Write as _;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::context::RecordKind;
-use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
-use swarmlab_core::model::TaskState;
-use swarmlab_core::request_stats::Sums;
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::model::TaskState;
+use swarmlab_core::internal::request_stats::Sums;
+use swarmlab_core::internal::store::Change;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::store::Change;
 
 use crate::cases;
 
@@ -250,7 +250,9 @@ fn freed_addresses_and_ports_are_reused() {
     let (scenario, _) = ParsedScenario::parse(&text).expect("a scenario");
     let mut run = Simulation::start(&scenario, &RunOptions::default()).expect("a valid scenario");
     for round in 0..12 {
-        run.run_until(swarmlab_core::time::SimTime::from_secs(24 + round * 30));
+        run.run_until(swarmlab_core::internal::time::SimTime::from_secs(
+            24 + round * 30,
+        ));
         let store = &run.swarm().kernel.store;
         let service = store
             .service_by_name(&format!("s{round}"))

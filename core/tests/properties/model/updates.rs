@@ -9,14 +9,14 @@ use std::fmt::Write as _;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::ids::TaskId;
-use swarmlab_core::model::{
+use swarmlab_core::internal::ids::TaskId;
+use swarmlab_core::internal::model::{
     Availability, NodeState, Service, ServiceMode, Task, TaskState, UpdateState,
 };
-use swarmlab_core::report::stalls::{self, StallKind};
+use swarmlab_core::internal::report::stalls::{self, StallKind};
+use swarmlab_core::internal::time::{MINUTE, SimTime};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::{MINUTE, SimTime};
 
 use crate::cases;
 

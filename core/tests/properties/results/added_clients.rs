@@ -5,9 +5,9 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
 use swarmlab_core::experiment::Experiment;
-use swarmlab_core::report::traffic;
+use swarmlab_core::internal::report::traffic;
+use swarmlab_core::internal::time::SECOND;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::SECOND;
 
 use super::experiments::parsed;
 

@@ -3,14 +3,14 @@
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
-use swarmlab_core::availability::uptime::ServiceUptime;
-use swarmlab_core::cause::EffectKind;
-use swarmlab_core::context::RecordKind;
-use swarmlab_core::experiment::{Experiment, ExperimentResult, OutcomeGap};
-use swarmlab_core::ids::TaskId;
-use swarmlab_core::model::TaskState;
-use swarmlab_core::report::finding::{FindingKind, FindingSeverity};
-use swarmlab_core::report::outcome::Outcome;
+use swarmlab_core::internal::availability::uptime::ServiceUptime;
+use swarmlab_core::internal::cause::EffectKind;
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::experiment::{Experiment, ExperimentResult, OutcomeGap};
+use swarmlab_core::internal::ids::TaskId;
+use swarmlab_core::internal::model::TaskState;
+use swarmlab_core::internal::report::finding::{FindingKind, FindingSeverity};
+use swarmlab_core::internal::report::outcome::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 

@@ -6,16 +6,16 @@ use std::fmt::{self, Write as _};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
-use swarmlab_core::availability::uptime::{self, ServiceUptime};
-use swarmlab_core::cause::{CauseChain, EffectKind};
-use swarmlab_core::context::RecordKind;
-use swarmlab_core::model::TaskState;
-use swarmlab_core::report::finding::causes;
-use swarmlab_core::request_stats::{Cause, Interval, RequestResult};
+use swarmlab_core::internal::availability::uptime::{self, ServiceUptime};
+use swarmlab_core::internal::cause::{CauseChain, EffectKind};
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::model::TaskState;
+use swarmlab_core::internal::report::finding::causes;
+use swarmlab_core::internal::request_stats::{Cause, Interval, RequestResult};
+use swarmlab_core::internal::store::{Change, Delta};
+use swarmlab_core::internal::time::{MILLISECOND, SECOND, SimTime};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::store::{Change, Delta};
-use swarmlab_core::time::{MILLISECOND, SECOND, SimTime};
 
 use crate::cases;
 

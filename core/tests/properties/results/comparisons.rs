@@ -2,10 +2,10 @@
 //! difference of the others.
 
 use proptest::prelude::*;
-use swarmlab_core::explore::compare::{Comparing, Comparison};
+use swarmlab_core::internal::explore::compare::{Comparing, Comparison};
+use swarmlab_core::internal::time::MILLISECOND;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
-use swarmlab_core::time::MILLISECOND;
 
 use crate::{cases, model::traffic};
 

@@ -7,19 +7,19 @@ use std::fmt::Write as _;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::context::{RaftStep, RecordKind};
-use swarmlab_core::ids::{NodeId, TaskId};
-use swarmlab_core::model::{Availability, NodeState, TaskState};
-use swarmlab_core::raft::{Member, MemberId, Role};
-use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::store::{Change, Delta};
-use swarmlab_core::time::SimTime;
-use swarmlab_core::view::mechanism::{ControlLoop, HeartbeatState, ReplicaSlotState};
-use swarmlab_core::view::narration::{
+use swarmlab_core::internal::context::{RaftStep, RecordKind};
+use swarmlab_core::internal::ids::{NodeId, TaskId};
+use swarmlab_core::internal::model::{Availability, NodeState, TaskState};
+use swarmlab_core::internal::raft::{Member, MemberId, Role};
+use swarmlab_core::internal::store::{Change, Delta};
+use swarmlab_core::internal::time::SimTime;
+use swarmlab_core::internal::view::mechanism::{ControlLoop, HeartbeatState, ReplicaSlotState};
+use swarmlab_core::internal::view::narration::{
     Narration, NarratorStop, StopScene, WireMessageKind as Kind, narration,
 };
-use swarmlab_core::view::reasons;
+use swarmlab_core::internal::view::reasons;
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 
 use crate::cases;
 

@@ -7,8 +7,8 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
 use swarmlab_core::experiment::Experiment;
+use swarmlab_core::internal::report::outcome::Outcome;
 use swarmlab_core::lab::Lab;
-use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
 

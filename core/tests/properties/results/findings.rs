@@ -7,15 +7,15 @@ use std::time::Duration;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select, subsequence};
-use swarmlab_core::explore::check::Check;
-use swarmlab_core::explore::fault::{Kind, TimedFault};
+use swarmlab_core::internal::explore::check::Check;
+use swarmlab_core::internal::explore::fault::{Kind, TimedFault};
+use swarmlab_core::internal::maintenance::{MaintenanceOptions, Order, Rehearsal};
+use swarmlab_core::internal::report::accepted::AcceptedFindings;
+use swarmlab_core::internal::report::finding::{FindingKind, FindingSeverity};
+use swarmlab_core::internal::time::SECOND;
 use swarmlab_core::lab::{Lab, Lose, Operation, Outcome, Search, SequenceSearch, Verdict};
-use swarmlab_core::maintenance::{MaintenanceOptions, Order, Rehearsal};
-use swarmlab_core::report::accepted::AcceptedFindings;
-use swarmlab_core::report::finding::{FindingKind, FindingSeverity};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
-use swarmlab_core::time::SECOND;
 
 use crate::premise::{assert_premise, cases};
 
@@ -227,7 +227,7 @@ proptest! {
         let calm = found([&run(&parsed(&text)).verdict]);
         let played = run(&parsed(&format!("{text}- {{at: 60s, run: docker stack deploy -d -c new.yml app}}\nuntil: 16m\n")));
         // A risk is about what has not happened yet.
-        let is_risk = |message: &swarmlab_core::message::Message| plan.risks.iter().any(|it| message.to_string().ends_with(&it.text));
+        let is_risk = |message: &swarmlab_core::internal::message::Message| plan.risks.iter().any(|it| message.to_string().ends_with(&it.text));
         let (mut observed, expected) = (plan.verdict.clone(), beyond(&calm, found([&played.verdict])));
         // So are the remarks about the specs.
         observed.findings.retain(|it| !["nothing-reserved", "no-restart-window"].contains(&it.kind.as_str()));

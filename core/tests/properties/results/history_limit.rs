@@ -7,9 +7,9 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::TestRunner;
-use swarmlab_core::model::TaskState;
-use swarmlab_core::report::finding::FindingKind;
-use swarmlab_core::report::outcome::Outcome;
+use swarmlab_core::internal::model::TaskState;
+use swarmlab_core::internal::report::finding::FindingKind;
+use swarmlab_core::internal::report::outcome::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 

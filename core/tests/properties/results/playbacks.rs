@@ -3,12 +3,14 @@
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
-use swarmlab_core::experiment::{CommentText, Experiment, ExperimentPlayback, PlaybackStop};
-use swarmlab_core::report::outcome::Outcome;
+use swarmlab_core::internal::experiment::{
+    CommentText, Experiment, ExperimentPlayback, PlaybackStop,
+};
+use swarmlab_core::internal::report::outcome::Outcome;
+use swarmlab_core::internal::time::SimTime;
+use swarmlab_core::internal::view::requests::pulse;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::SimTime;
-use swarmlab_core::view::requests::pulse;
 
 use crate::results::experiments::{CHANGES, CLUSTERS, STORY, parsed};
 

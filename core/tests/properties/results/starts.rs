@@ -6,10 +6,10 @@ use std::collections::BTreeSet;
 use proptest::prelude::*;
 use proptest::sample::select;
 use swarmlab_core::experiment::{Experiment, ExperimentResult, FactTopic};
-use swarmlab_core::report::document::DocumentPart;
-use swarmlab_core::report::outcome::Outcome;
+use swarmlab_core::internal::report::document::DocumentPart;
+use swarmlab_core::internal::report::outcome::Outcome;
+use swarmlab_core::internal::time::{SECOND, SimTime};
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::{SECOND, SimTime};
 
 use crate::premise::assert_premise;
 use crate::results::experiments::parsed;

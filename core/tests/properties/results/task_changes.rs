@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
-use swarmlab_core::context::RecordKind;
 use swarmlab_core::experiment::Experiment;
+use swarmlab_core::internal::context::RecordKind;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 
 use crate::premise::assert_premise;

@@ -3,20 +3,20 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
-use swarmlab_core::context::{Components, Settings};
+use swarmlab_core::internal::context::{Components, Settings};
+use swarmlab_core::internal::scheduler::view::NodeInfo;
+use swarmlab_core::internal::swarm::Swarm;
 use swarmlab_core::model::GenericResource;
-use swarmlab_core::scheduler::view::NodeInfo;
-use swarmlab_core::strategies::{self, Driver, Plan};
-use swarmlab_core::swarm::Swarm;
 
+use crate::generators::{self, Driver, Plan};
 use crate::scheduler::oracle::{Picture, amounts, host_ports};
 use crate::scheduler::scene::picture;
 use crate::{cases, settings};
 
 fn any_plan() -> impl Strategy<Value = Plan> {
     let demanding =
-        strategies::plan_with(strategies::cluster(1..=6), strategies::demanding_service());
-    prop_oneof![strategies::plan(), demanding]
+        generators::plan_with(generators::cluster(1..=6), generators::demanding_service());
+    prop_oneof![generators::plan(), demanding]
 }
 
 /// Only the scheduler, or all components.
@@ -171,7 +171,7 @@ proptest! {
             // Let the old scheduler process all events first; the new one decides immediately.
             let mut old = swarm.clone();
             let now = old.kernel.now;
-            old.run_until(now + 200 * swarmlab_core::time::MILLISECOND);
+            old.run_until(now + 200 * swarmlab_core::internal::time::MILLISECOND);
             let mut new = old.clone();
             let version = new.kernel.store.version();
             new.restart_leader();

@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use swarmlab_core::ids::{IdTexts, NodeId, ServiceId, TaskId};
-use swarmlab_core::model::{
+use swarmlab_core::internal::ids::{IdTexts, NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::model::{
     Availability, GenericResource, MountType, Node, NodeRole, NodeState, Platform, PortProtocol,
     PublishMode, Task, TaskState,
 };
-use swarmlab_core::store::Store;
+use swarmlab_core::internal::store::Store;
 
 /// Amounts of generic resources by kind.
 pub(crate) type Amounts = BTreeMap<String, i64>;

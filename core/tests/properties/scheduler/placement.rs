@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use swarmlab_core::ids::ServiceId;
-use swarmlab_core::model::TaskState;
+use swarmlab_core::internal::ids::ServiceId;
+use swarmlab_core::internal::model::TaskState;
 
 use crate::cases;
 use crate::scheduler::oracle::{Picture, has_no_preference};
@@ -138,7 +138,7 @@ proptest! {
         let touched: Result<_, ()> = swarm.kernel.store.update(now, |tx| {
             Ok(node.is_some_and(|node| tx.update_node(node, |_| {})))
         });
-        let is_idle = swarm.run_until_idle(now + swarmlab_core::time::MINUTE);
+        let is_idle = swarm.run_until_idle(now + swarmlab_core::internal::time::MINUTE);
         prop_assert!(is_idle);
         let records = swarm.kernel.trace.take_records();
         prop_assert_eq!(records.len(), usize::from(touched == Ok(true)), "{:?}", task_writes(&records));

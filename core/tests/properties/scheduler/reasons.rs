@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 use serde_json::{Value, json};
-use swarmlab_core::ids::{NodeId, TaskId};
+use swarmlab_core::internal::ids::{NodeId, TaskId};
+use swarmlab_core::internal::model::{Node, Task, TaskState};
+use swarmlab_core::internal::store::{Change, Delta};
 use swarmlab_core::lab::Session;
-use swarmlab_core::model::{Node, Task, TaskState};
 use swarmlab_core::results::{Message, PlacementReason};
-use swarmlab_core::store::{Change, Delta};
 use swarmlab_core::strategies::{DrawnOperation, ServiceFeature, placements};
 use swarmlab_core::values::{Record, RecordKind};
 

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use proptest::prelude::*;
-use swarmlab_core::context::{Components, Record, RecordKind, Settings};
-use swarmlab_core::model::{Task, TaskState};
-use swarmlab_core::store::{Change, Delta};
-use swarmlab_core::strategies::{self, Scene};
-use swarmlab_core::swarm::Swarm;
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::context::{Components, Record, RecordKind, Settings};
+use swarmlab_core::internal::model::{Task, TaskState};
+use swarmlab_core::internal::store::{Change, Delta};
+use swarmlab_core::internal::swarm::Swarm;
+use swarmlab_core::internal::time::SimTime;
 
+use crate::generators::{self, Scene};
 use crate::scheduler::oracle::Picture;
 
 /// A scene, and how the scheduler is run on it.
@@ -23,8 +23,8 @@ pub(crate) struct SceneCase {
 
 pub(crate) fn any_case() -> impl Strategy<Value = SceneCase> {
     let demanding =
-        strategies::scene_with(strategies::cluster(0..=6), strategies::demanding_service());
-    let scene = prop_oneof![strategies::scene(), demanding];
+        generators::scene_with(generators::cluster(0..=6), generators::demanding_service());
+    let scene = prop_oneof![generators::scene(), demanding];
     (scene, crate::settings(Components::SCHEDULER), any::<bool>()).prop_map(
         |(scene, settings, at_start)| SceneCase {
             scene,

@@ -5,20 +5,20 @@ use std::sync::Arc;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use swarmlab_core::context::Components;
-use swarmlab_core::ids::ServiceId;
-use swarmlab_core::model::{
+use swarmlab_core::internal::context::Components;
+use swarmlab_core::internal::ids::ServiceId;
+use swarmlab_core::internal::model::{
     Availability, Node, NodeState, Placement, ServiceSpec, TaskSpec, TaskState,
 };
-use swarmlab_core::strategies::{self, Scene, StandingTask, TaskGroup};
 
+use crate::generators::{self, Scene, StandingTask, TaskGroup};
 use crate::scheduler::oracle::Picture;
 use crate::scheduler::scene::{SceneCase, decide};
 use crate::{cases, settings};
 
 /// A node that fits every task.
 fn good_node() -> impl Strategy<Value = Node> {
-    strategies::node().prop_map(|mut node| {
+    generators::node().prop_map(|mut node| {
         node.status.state = NodeState::Ready;
         node.spec.availability = Availability::Active;
         node

@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 
 use proptest::prelude::*;
 use proptest::sample::select;
-use swarmlab_core::explore::fault::Kind;
+use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::report::verdict::{CertaintyKind, Verdict};
 use swarmlab_core::lab::{Lab, Search, SequenceSearch};
-use swarmlab_core::report::verdict::{CertaintyKind, Verdict};
 
 use crate::premise::{assert_premise, cases};
 

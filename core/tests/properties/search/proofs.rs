@@ -7,9 +7,9 @@ use std::fmt::Write as _;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
-use swarmlab_core::explore::fault::Kind;
+use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::report::verdict::CertaintyKind;
 use swarmlab_core::lab::{Lab, Search, SequenceSearch};
-use swarmlab_core::report::verdict::CertaintyKind;
 
 use crate::premise::{assert_premise, cases};
 

@@ -2,8 +2,8 @@
 
 use proptest::prelude::*;
 use proptest::sample::select;
+use swarmlab_core::internal::report::verdict::CertaintyKind;
 use swarmlab_core::lab::{Lab, SequenceSearch};
-use swarmlab_core::report::verdict::CertaintyKind;
 
 use crate::premise::{assert_premise, cases};
 

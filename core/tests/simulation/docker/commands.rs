@@ -10,11 +10,11 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
-use swarmlab_core::context::RecordKind;
-use swarmlab_core::model::TaskState;
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::model::TaskState;
+use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::time::{SECOND, SimTime};
 use swarmlab_core::scenario::Action;
-use swarmlab_core::simulation::{Options, Simulation};
-use swarmlab_core::time::{SECOND, SimTime};
 
 use crate::simulation;
 

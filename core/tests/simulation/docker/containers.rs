@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
-use swarmlab_core::simulation::{Options, Simulation};
-use swarmlab_core::time::{SECOND, SimTime};
+use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::time::{SECOND, SimTime};
 
 use crate::docker::commands::{typed, typed_at};
 use crate::simulation;

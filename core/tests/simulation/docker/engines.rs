@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 
 use expect_test::expect_file;
 use serde_json::Value;
-use swarmlab_core::console::Console;
-use swarmlab_core::docker::http::Request;
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::docker::http::Request;
+use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Budget, RunOptions, Simulation};
-use swarmlab_core::time::SimTime;
 
 /// A swarm with all objects that the requests refer to.
 const SWARM: &str = "

@@ -10,11 +10,11 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use expect_test::{expect, expect_file};
-use swarmlab_core::docker::cli::tree::ROOT;
-use swarmlab_core::model::TaskState;
-use swarmlab_core::report::timeline;
-use swarmlab_core::simulation::Options;
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::docker::cli::tree::ROOT;
+use swarmlab_core::internal::model::TaskState;
+use swarmlab_core::internal::report::timeline;
+use swarmlab_core::internal::simulation::Options;
+use swarmlab_core::internal::time::SimTime;
 
 use self::stories::{STORIES, Story};
 use crate::docker::commands::typed;

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
-use swarmlab_core::docker::cli::flags::FlagKind;
-use swarmlab_core::docker::cli::tree::{CommandSpec, ROOT};
-use swarmlab_core::docker::cli::{Failure, parse};
+use swarmlab_core::internal::docker::cli::flags::FlagKind;
+use swarmlab_core::internal::docker::cli::tree::{CommandSpec, ROOT};
+use swarmlab_core::internal::docker::cli::{Failure, parse};
+use swarmlab_core::internal::shell::{quoted, split};
 use swarmlab_core::lab::{Lab, Session};
-use swarmlab_core::shell::{quoted, split};
 
 /// The pairs of a table of the page: each code of the first column with each of the second.
 fn listed(heading: &str) -> BTreeSet<(String, String)> {

@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
-use swarmlab_core::context::RecordKind;
-use swarmlab_core::simulation::{Options, Simulation};
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::time::SimTime;
 
 use crate::docker::commands::{typed, typed_at};
 use crate::simulation;

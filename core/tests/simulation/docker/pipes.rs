@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
-use swarmlab_core::simulation::Options;
-use swarmlab_core::time::SECOND;
+use swarmlab_core::internal::simulation::Options;
+use swarmlab_core::internal::time::SECOND;
 
 use crate::docker::commands::typed;
 use crate::simulation;

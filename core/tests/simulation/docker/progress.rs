@@ -9,8 +9,8 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use swarmlab_core::simulation::{Options, Simulation};
-use swarmlab_core::time::SECOND;
+use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::time::SECOND;
 
 use crate::docker::commands::{masked, printed_by, typed};
 use crate::simulation;

@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
-use swarmlab_core::console::Console;
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::shell::paste;
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::shell::paste;
 use swarmlab_core::simulation::Budget;
 
 fn console(yaml: &str) -> Console {

@@ -56,8 +56,8 @@ fn stack_files_are_read_and_printed_as_the_real_client_does() {
 /// The YAML library panics on some texts unless `stack::input` guards them.
 #[test]
 fn no_short_text_panics() {
-    use swarmlab_core::docker::compose::{Purpose, load};
-    use swarmlab_core::shell::HostShells;
+    use swarmlab_core::internal::docker::compose::{Purpose, load_files};
+    use swarmlab_core::internal::shell::HostShells;
 
     let parts = [
         "[", "!", "!<a>", "!a!b", ",", "\"", "\\", "|\n a", "a: ", "? ", "]", "%", "\r", "é",
@@ -68,7 +68,7 @@ fn no_short_text_panics() {
         let text: String = (0..4).map(part).collect();
         client.give("a.yml", text.as_str());
         assert!(
-            load(&client, &["a.yml".to_owned()], Purpose::Deploy).is_err(),
+            load_files(&client, &["a.yml".to_owned()], Purpose::Deploy).is_err(),
             "{text}"
         );
     }

@@ -7,8 +7,8 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, ExpectFile, expect, expect_file};
-use swarmlab_core::simulation::{Options, RunOptions, Simulation};
-use swarmlab_core::time::{SECOND, SimTime};
+use swarmlab_core::internal::simulation::{Options, RunOptions, Simulation};
+use swarmlab_core::internal::time::{SECOND, SimTime};
 
 use crate::docker::commands::typed_at;
 use crate::docker::stack_files::STACK_FILES;
@@ -477,7 +477,7 @@ fn removing_a_stack_without_detach() {
 
 /// The start and end of a command.
 fn timed(run: &Simulation, line: &str) -> String {
-    use swarmlab_core::context::RecordKind;
+    use swarmlab_core::internal::context::RecordKind;
     let mut process = None;
     let mut text = String::new();
     for record in run.records() {

@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 
 use expect_test::{ExpectFile, expect_file};
-use swarmlab_core::console::Console;
+use swarmlab_core::internal::console::Console;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Budget;
 

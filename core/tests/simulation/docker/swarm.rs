@@ -3,8 +3,8 @@
 //! `swarm-transcripts.txt` holds the output of a real client on a real engine, with IDs and secrets
 //! masked.
 
-use swarmlab_core::simulation::{Options, Simulation};
-use swarmlab_core::time::{SECOND, SimTime};
+use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::time::{SECOND, SimTime};
 
 use crate::docker::commands::{differences, typed, typed_at};
 use crate::simulation;

@@ -346,18 +346,3 @@ fn a_session_that_ends_with_an_untold_violation_panics() -> Result<(), Error> {
     assert!(!swarm.fork().verdict().passes);
     Ok(())
 }
-
-#[test]
-fn a_scene_prints_reservations_without_rounding() {
-    let scenes = swarmlab_core::strategies::scene();
-    let mut scene = scenes.new_tree(&mut runner(1)).expect("a scene").current();
-    let task = std::sync::Arc::make_mut(&mut scene.groups[0].spec.task);
-    task.resources.reservations.cpu_nano = 250_000_000;
-    task.resources.reservations.memory_bytes = 100 * 1024 * 1024;
-
-    let text = format!("{scene:?}");
-    assert!(
-        text.contains("reserving 0.25 cpu reserving 100 MiB"),
-        "{text}"
-    );
-}

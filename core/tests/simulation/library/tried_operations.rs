@@ -6,11 +6,11 @@ use expect_test::expect;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::{TestError, TestRunner};
+use swarmlab_core::internal::report::verdict::CertaintyKind;
 use swarmlab_core::lab::{
     ClusterBuilder, Error, Lab, Operation, OperationKind, Property, Search, SequenceFindings,
     SequenceSearch, ServiceBuilder, Verdict, node,
 };
-use swarmlab_core::report::verdict::CertaintyKind;
 use swarmlab_core::strategies::{
     DrawnOperation, ServiceFeature, clusters, placements, placements_on, sequences, stories,
     stories_on,

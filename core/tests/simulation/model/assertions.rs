@@ -4,8 +4,8 @@
 // `cargo test --release` asks for a build without assertions.
 #![cfg(debug_assertions)]
 
-use swarmlab_core::model::TaskState;
-use swarmlab_core::simulation::Options;
+use swarmlab_core::internal::model::TaskState;
+use swarmlab_core::internal::simulation::Options;
 
 const SCENARIO: &str = "
 cluster: {managers: 1}

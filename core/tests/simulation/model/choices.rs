@@ -1,9 +1,9 @@
 //! Choices: a list decides ties, delays and races, and a result names the races that it hangs on.
 
 use expect_test::expect;
-use swarmlab_core::chance::{ChoiceKind, Race};
+use swarmlab_core::internal::chance::{ChoiceKind, Race};
+use swarmlab_core::internal::report::why;
 use swarmlab_core::lab::Outcome;
-use swarmlab_core::report::why;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use swarmlab_core::context::RecordKind;
-use swarmlab_core::model::TaskState;
-use swarmlab_core::simulation::{Options, Simulation};
-use swarmlab_core::store::{Change, Delta};
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::model::TaskState;
+use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::store::{Change, Delta};
+use swarmlab_core::internal::time::SimTime;
 
 use crate::simulation;
 

@@ -1,7 +1,7 @@
 //! Bugs of engines: each shows, or is an assumption, on its versions and under its conditions alone.
 
-use swarmlab_core::engine_bugs::EngineBug;
 use swarmlab_core::experiment::Experiment;
+use swarmlab_core::internal::engine_bugs::EngineBug;
 use swarmlab_core::lab::{Lab, Search};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;

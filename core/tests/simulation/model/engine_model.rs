@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use expect_test::expect_file;
-use swarmlab_core::docker::http::Request;
-use swarmlab_core::simulation::{ExpectationOutcome, Options};
+use swarmlab_core::internal::docker::http::Request;
+use swarmlab_core::internal::simulation::{ExpectationOutcome, Options};
 
 use crate::docker::stacks::play;
 use crate::{Played, simulation};

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use swarmlab_core::explore::fault::Kind;
+use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::report::verdict::Verdict;
 use swarmlab_core::lab::{Lab, Search, SequenceSearch};
-use swarmlab_core::report::verdict::Verdict;
 
 use crate::Played;
 

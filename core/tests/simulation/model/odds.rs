@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use swarmlab_core::chance::TieRule;
-use swarmlab_core::context::Ties;
+use swarmlab_core::internal::chance::TieRule;
+use swarmlab_core::internal::context::Ties;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 

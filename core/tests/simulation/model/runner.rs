@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use expect_test::expect_file;
-use swarmlab_core::console::Console;
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::simulation::{Budget, End, TerminalInput};
 use swarmlab_core::lab::{Fault, Lab, Outcome, Session};
-use swarmlab_core::simulation::{Budget, End, TerminalInput};
 
 const CLUSTER: &str = r#"
 cluster: {managers: 1, workers: 1}
@@ -162,7 +162,7 @@ fn checks_and_loops_run_again_only_after_a_change() {
 fn an_exec_is_one_process_that_gets_its_input_as_it_arrives() {
     let mut console = Console::start(with_app("nginx").saved(), Budget::RUN).expect("a console");
     console.wait(30_000_000_000);
-    let config = swarmlab_core::api::ExecConfig {
+    let config = swarmlab_core::internal::api::ExecConfig {
         cmd: vec!["sh".to_owned()],
         tty: true,
         attach_stdin: true,

@@ -3,9 +3,9 @@
 use std::fs;
 use std::path::Path;
 
-use swarmlab_core::report::outcome::Outcome;
-use swarmlab_core::report::timeline;
-use swarmlab_core::simulation::{Options, RunOptions};
+use swarmlab_core::internal::report::outcome::Outcome;
+use swarmlab_core::internal::report::timeline;
+use swarmlab_core::internal::simulation::{Options, RunOptions};
 
 use crate::simulation;
 

@@ -1,7 +1,7 @@
 //! `curl` takes the same options for a port and for the socket of an engine.
 
-use swarmlab_core::console::Console;
-use swarmlab_core::docker::http::Request;
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::docker::http::Request;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Budget;
 

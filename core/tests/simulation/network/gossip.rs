@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
-use swarmlab_core::report::traffic;
-use swarmlab_core::simulation::Options;
+use swarmlab_core::internal::report::traffic;
+use swarmlab_core::internal::simulation::Options;
 
 use crate::simulation;
 
@@ -229,7 +229,7 @@ expect:
         );
         let (scenario, mut run) = simulation(&text, Options::default());
         run.run_to_end();
-        let problems = swarmlab_core::report::problems::of(&run, &scenario.expectations);
+        let problems = swarmlab_core::internal::report::problems::of(&run, &scenario.expectations);
         assert!(problems.is_empty(), "{check}: {problems:?}");
     }
 }

@@ -1,9 +1,9 @@
 //! A node that joins several overlay networks at once can wait 30 s for all but one of them.
 
+use swarmlab_core::internal::time::SECOND;
 use swarmlab_core::lab::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
-use swarmlab_core::time::SECOND;
 
 use crate::Played;
 

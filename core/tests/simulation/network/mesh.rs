@@ -3,8 +3,8 @@
 use expect_test::expect;
 use std::fmt::Write as _;
 
-use swarmlab_core::simulation::{Options, Simulation};
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::time::SimTime;
 
 use crate::docker::commands::typed_at;
 use crate::simulation;
@@ -130,7 +130,7 @@ steps:
     let (scenario, mut run) = simulation(text, Options::default());
     run.run_to_end();
     let store = &run.swarm().kernel.store;
-    let lines = swarmlab_core::report::timeline::lines(run.records(), store, &scenario);
+    let lines = swarmlab_core::internal::report::timeline::lines(run.records(), store, &scenario);
     let told: Vec<String> = lines
         .iter()
         .filter(|line| line.text.contains("curl"))

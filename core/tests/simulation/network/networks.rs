@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
-use swarmlab_core::simulation::{Options, Simulation};
-use swarmlab_core::time::SimTime;
+use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::time::SimTime;
 
 use crate::docker::commands::{typed, typed_at};
 use crate::simulation;

@@ -3,14 +3,14 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
-use swarmlab_core::context::RecordKind;
-use swarmlab_core::explore::check::{Check, Search};
-use swarmlab_core::explore::fault::Kind;
-use swarmlab_core::maintenance::{MaintenanceOptions, Order, Rehearsal};
-use swarmlab_core::plan::{self, Deployment, PlanOptions, RiskKind};
-use swarmlab_core::report::outcome::Outcome;
-use swarmlab_core::simulation::{Options, RunOptions};
-use swarmlab_core::time::SECOND;
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::explore::check::{Check, Search};
+use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::maintenance::{MaintenanceOptions, Order, Rehearsal};
+use swarmlab_core::internal::plan::{self, Deployment, PlanOptions, RiskKind};
+use swarmlab_core::internal::report::outcome::Outcome;
+use swarmlab_core::internal::simulation::{Options, RunOptions};
+use swarmlab_core::internal::time::SECOND;
 
 use crate::network::gossip::requests;
 use crate::simulation;

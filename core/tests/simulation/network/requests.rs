@@ -4,9 +4,9 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
+use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::scenario::Action;
-use swarmlab_core::simulation::{Options, Simulation};
-use swarmlab_core::time::SimTime;
 
 use crate::docker::commands::{typed, typed_at};
 use crate::simulation;

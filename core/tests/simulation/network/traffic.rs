@@ -3,10 +3,12 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
-use swarmlab_core::context::RecordKind;
-use swarmlab_core::report::{traffic, what_if};
-use swarmlab_core::simulation::{Options, Simulation};
-use swarmlab_core::time::{MILLISECOND, SimTime};
+use swarmlab_core::experiment::Experiment;
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::report::traffic;
+use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::time::format_briefly;
+use swarmlab_core::internal::time::{MILLISECOND, SimTime};
 
 use crate::simulation;
 
@@ -412,17 +414,26 @@ fn the_same_run_with_one_thing_otherwise() {
         UPDATE,
     );
     let (scenario, _) = swarmlab_core::scenario::ParsedScenario::parse(&text).expect("a scenario");
-    let cases =
-        what_if::try_changes(&scenario, &Options::default().into()).expect("a valid scenario");
+    let experiment = Experiment::of_usual_changes(&scenario, &Options::default().into())
+        .expect("a valid scenario");
+    let mut lines = Vec::new();
+    for case in experiment.usual_cases().0 {
+        let counts = &case.traffic[0].counts;
+        let took = format_briefly(case.updates[0].took_ns.expect("the update ends"));
+        lines.push(format!(
+            "{}: {} of {} fail in {took}",
+            case.change,
+            counts.failed(),
+            counts.sent
+        ));
+    }
     expect![[r#"
-        failed requests of             users         update of web
-          as it is                     378 of 4000   14.6s
-          with a health check          0 of 4000     20.6s
-          --update-order start-first   234 of 4000   7.2s
-          both of them                 0 of 4000     13.2s
-          --stop-grace-period 1m       380 of 4000   22.6s
-          --update-parallelism 1       no difference
-          --update-parallelism 2       646 of 4000   9.8s
-    "#]]
-    .assert_eq(&cases.to_string());
+        as it is: 378 of 4000 fail in 14.6s
+        with a health check: 0 of 4000 fail in 20.6s
+        --update-order start-first: 234 of 4000 fail in 7.2s
+        both of them: 0 of 4000 fail in 13.2s
+        --stop-grace-period 1m: 380 of 4000 fail in 22.6s
+        --update-parallelism 1: 378 of 4000 fail in 14.6s
+        --update-parallelism 2: 646 of 4000 fail in 9.8s"#]]
+    .assert_eq(&lines.join("\n"));
 }

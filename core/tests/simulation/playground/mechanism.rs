@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
-use swarmlab_core::console::Console;
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::view::mechanism::{self, Mechanism};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Budget;
-use swarmlab_core::view::mechanism::{self, Mechanism};
 
 /// Types lines, and describes the mechanism after each. Further keys can follow the `cluster`.
 fn check(cluster: &str, lines: &[&str], describe: fn(&Mechanism) -> String, expected: &Expect) {

@@ -3,15 +3,15 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
-use swarmlab_core::console::Console;
-use swarmlab_core::explore::check::{Check, Search};
-use swarmlab_core::explore::sequences::{SequenceSearch, StoriesView, StorySearch};
-use swarmlab_core::explore::summary::CauseView;
-use swarmlab_core::import::ImportView;
-use swarmlab_core::plan::{self, Deployment};
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::explore::check::{Check, Search};
+use swarmlab_core::internal::explore::sequences::{SequenceSearch, StoriesView, StorySearch};
+use swarmlab_core::internal::explore::summary::CauseView;
+use swarmlab_core::internal::import::ImportView;
+use swarmlab_core::internal::plan::{self, Deployment};
+use swarmlab_core::internal::view;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Budget, RunOptions};
-use swarmlab_core::view;
 
 const INSPECTED: &str = include_str!("../../../../docs/sample/inspect.jsonl");
 const NEXT: &str = include_str!("../../../../docs/sample/next.yml");

@@ -3,14 +3,14 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
-use swarmlab_core::console::{Ahead, Console};
-use swarmlab_core::model::TaskState;
+use swarmlab_core::internal::console::{Ahead, Console};
+use swarmlab_core::internal::model::TaskState;
+use swarmlab_core::internal::time::{SECOND, SimTime};
+use swarmlab_core::internal::view;
+use swarmlab_core::internal::view::incremental::{IncrementalView, News};
+use swarmlab_core::internal::view::{notices, reasons, requests};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Budget;
-use swarmlab_core::time::{SECOND, SimTime};
-use swarmlab_core::view;
-use swarmlab_core::view::incremental::{IncrementalView, News};
-use swarmlab_core::view::{notices, reasons, requests};
 
 const SCENARIO: &str = "
 title: A page
@@ -165,7 +165,7 @@ fn a_new_machine_keeps_the_past_and_is_saved_and_undone() {
         let (scenario, _) = ParsedScenario::parse(yaml).expect("a valid scenario");
         Console::start(scenario, Budget::RUN).expect("a valid scenario")
     };
-    let mut console = start(&swarmlab_core::console::beginning(3, 2));
+    let mut console = start(&swarmlab_core::internal::console::beginning(3, 2));
     console.type_line(
         "docker service create --name web --replicas 5 nginx; crash swarm-worker1; tick 1m",
     );

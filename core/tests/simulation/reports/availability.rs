@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use expect_test::{Expect, expect};
-use swarmlab_core::availability::running;
+use swarmlab_core::internal::availability::running;
 use swarmlab_core::lab::Lab;
 
 /// Runs steps on a drained manager and three workers.

@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
+use swarmlab_core::internal::report::finding::causes;
+use swarmlab_core::internal::report::why;
+use swarmlab_core::internal::simulation::{Options, Simulation};
 use swarmlab_core::lab::{Lab, Search, SequenceSearch};
-use swarmlab_core::report::finding::causes;
-use swarmlab_core::report::why;
-use swarmlab_core::simulation::{Options, Simulation};
 
 use crate::simulation;
 

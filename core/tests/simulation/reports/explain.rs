@@ -1,8 +1,8 @@
 //! Explanations of placements.
 
 use expect_test::{Expect, expect};
-use swarmlab_core::report::why;
-use swarmlab_core::simulation::Options;
+use swarmlab_core::internal::report::why;
+use swarmlab_core::internal::simulation::Options;
 
 use crate::simulation;
 

@@ -1,9 +1,9 @@
 //! `explain` for services and nodes, and the first lines that it has for a task.
 
 use expect_test::{Expect, expect};
-use swarmlab_core::message::Message;
-use swarmlab_core::report::why::{self, AnyExplanation, ExplanationView};
-use swarmlab_core::simulation::Options;
+use swarmlab_core::internal::message::Message;
+use swarmlab_core::internal::report::why::{self, AnyExplanation, ExplanationView};
+use swarmlab_core::internal::simulation::Options;
 
 use crate::simulation;
 

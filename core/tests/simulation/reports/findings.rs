@@ -4,11 +4,11 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use expect_test::expect;
-use swarmlab_core::explore::fault::Kind;
+use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::report::accepted::AcceptedFindings;
+use swarmlab_core::internal::report::finding::FindingSeverity;
+use swarmlab_core::internal::simulation::{Options, RunOptions};
 use swarmlab_core::lab::{Lab, Lose, Outcome, Search, SequenceSearch, Verdict};
-use swarmlab_core::report::accepted::AcceptedFindings;
-use swarmlab_core::report::finding::FindingSeverity;
-use swarmlab_core::simulation::{Options, RunOptions};
 
 fn listed(verdict: &Verdict) -> String {
     verdict.findings.iter().fold(String::new(), |mut text, it| {
@@ -460,7 +460,7 @@ until: 90s
     let store = &simulation.swarm().kernel.store;
     let mut tasks: Vec<String> = store
         .tasks()
-        .filter(|it| it.desired_state <= swarmlab_core::model::TaskState::Running)
+        .filter(|it| it.desired_state <= swarmlab_core::internal::model::TaskState::Running)
         .map(|it| {
             let (name, image) = (store.task_name(it), &it.spec.container.image);
             let image = image.split(':').next().unwrap_or_default();

@@ -1,11 +1,11 @@
 //! What reports say from the moments of a run.
 
 use expect_test::expect;
-use swarmlab_core::cause::EffectKind;
-use swarmlab_core::report::finding::causes;
-use swarmlab_core::simulation::Options;
-use swarmlab_core::time::SimTime;
-use swarmlab_core::view::narration::narration;
+use swarmlab_core::internal::cause::EffectKind;
+use swarmlab_core::internal::report::finding::causes;
+use swarmlab_core::internal::simulation::Options;
+use swarmlab_core::internal::time::SimTime;
+use swarmlab_core::internal::view::narration::narration;
 
 use crate::simulation;
 

@@ -1,10 +1,10 @@
 //! Behaviour that is by design but surprises operators is explained: cause, effect, solution.
 
 use expect_test::{Expect, expect};
-use swarmlab_core::report::stalls;
-use swarmlab_core::simulation::Options;
-use swarmlab_core::time::SimTime;
-use swarmlab_core::view::notices;
+use swarmlab_core::internal::report::stalls;
+use swarmlab_core::internal::simulation::Options;
+use swarmlab_core::internal::time::SimTime;
+use swarmlab_core::internal::view::notices;
 
 use crate::docker::commands::typed;
 use crate::simulation;
@@ -192,7 +192,7 @@ steps:
     let told = |line: &str| {
         let (_, mut run) = simulation(&text.replace("LINE", line), Options::default());
         run.run_to_end();
-        let views = swarmlab_core::report::traffic::sums(&run);
+        let views = swarmlab_core::internal::report::traffic::sums(&run);
         let failures = views[0].failures.iter().map(ToString::to_string);
         failures.collect::<Vec<_>>().join("\n")
     };

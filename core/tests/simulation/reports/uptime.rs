@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
-use swarmlab_core::cause::EffectKind;
 use swarmlab_core::experiment::{Experiment, FactTopic};
+use swarmlab_core::internal::cause::EffectKind;
+use swarmlab_core::internal::report::finding::FindingKind;
+use swarmlab_core::internal::report::outcome::Outcome;
+use swarmlab_core::internal::time::{MILLISECOND, SECOND};
 use swarmlab_core::lab::{Lab, SequenceSearch};
-use swarmlab_core::report::finding::FindingKind;
-use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
-use swarmlab_core::time::{MILLISECOND, SECOND};
 
 /// A scenario that creates `web` with these arguments. Further steps and keys follow them.
 fn text(rest: &str) -> String {

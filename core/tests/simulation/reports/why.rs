@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
-use swarmlab_core::cause::life;
+use swarmlab_core::internal::cause::life;
+use swarmlab_core::internal::report::why;
+use swarmlab_core::internal::simulation::Options;
 use swarmlab_core::lab::Lab;
-use swarmlab_core::report::why;
-use swarmlab_core::simulation::Options;
 
 use crate::simulation;
 

@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
-use swarmlab_core::console::Console;
-use swarmlab_core::course::{self, author};
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::course::{self, author};
+use swarmlab_core::internal::simulation::{Budget, Options};
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::{Budget, Options};
 
 use crate::simulation;
 

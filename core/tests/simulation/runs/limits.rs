@@ -4,16 +4,16 @@ use std::fmt::Write as _;
 
 use expect_test::expect;
 use serde_json::json;
-use swarmlab_core::console::Console;
-use swarmlab_core::explore::batch::BatchInput;
-use swarmlab_core::explore::check::Search;
-use swarmlab_core::explore::check_batch::CaseBatch;
-use swarmlab_core::report::outcome::Outcome;
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::docker::http::Request;
+use swarmlab_core::internal::explore::batch::BatchInput;
+use swarmlab_core::internal::explore::check::Search;
+use swarmlab_core::internal::explore::check_batch::CaseBatch;
+use swarmlab_core::internal::report::outcome::Outcome;
+use swarmlab_core::internal::time::{SECOND, SimTime};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
 use swarmlab_core::simulation::{Budget, End, Simulation};
-use swarmlab_core::terminal::Request;
-use swarmlab_core::time::{SECOND, SimTime};
 
 /// Small, so that each case takes a moment.
 const BUDGET: Budget = Budget::new(20_000, 2 << 20);

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use swarmlab_core::internal::model::TaskState;
+use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::lab::{Error, Lab, Session};
-use swarmlab_core::model::TaskState;
 use swarmlab_core::scenario::Action;
-use swarmlab_core::simulation::{Options, Simulation};
-use swarmlab_core::time::SimTime;
 
 use crate::simulation;
 
@@ -79,7 +79,7 @@ fn doing_something_in_the_past_forgets_what_followed() {
 
 #[test]
 fn seeds_decide_ties_only_if_they_are_asked_to() {
-    use swarmlab_core::context::Ties::{ByName, Seeded};
+    use swarmlab_core::internal::context::Ties::{ByName, Seeded};
 
     let fingerprint = |seed, ties| {
         let options = Options {

@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
-use swarmlab_core::context::RecordKind;
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::simulation::{Options, RunOptions, Simulation};
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::{Options, RunOptions, Simulation};
 
 use crate::simulation;
 

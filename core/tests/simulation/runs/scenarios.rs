@@ -4,11 +4,11 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use expect_test::expect_file;
-use swarmlab_core::context::Ties;
-use swarmlab_core::report::timeline;
+use swarmlab_core::internal::context::Ties;
+use swarmlab_core::internal::report::timeline;
+use swarmlab_core::internal::simulation::{ExpectationOutcome, Options};
+use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::{ExpectationOutcome, Options};
-use swarmlab_core::time::SimTime;
 
 use crate::simulation;
 
@@ -115,7 +115,7 @@ fn the_narrator_knows_the_name_of_every_service() {
     for (name, text) in files() {
         let (_, mut run) = simulation(&text, Options::default());
         run.run_to_end();
-        for point in swarmlab_core::view::narration::turning_points(&run) {
+        for point in swarmlab_core::internal::view::narration::turning_points(&run) {
             for sentence in point.sentences.iter().map(ToString::to_string) {
                 let is_unnamed = |word: &str| word.starts_with('?');
                 assert!(!sentence.split(' ').any(is_unnamed), "{name}: {sentence}");
@@ -133,7 +133,7 @@ steps:
 - {at: 20s, run: docker service update -d --force report}";
     let (_, mut run) = simulation(text, Options::default());
     run.run_to_end();
-    let points = swarmlab_core::view::narration::turning_points(&run);
+    let points = swarmlab_core::internal::view::narration::turning_points(&run);
     let sentences = points.iter().flat_map(|it| &it.sentences);
     let starts = sentences
         .map(ToString::to_string)

@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use expect_test::expect;
-use swarmlab_core::explore::fault::Kind;
+use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::report::verdict::CertaintyKind;
 use swarmlab_core::lab::{Error, Lab, Property, Search, SequenceSearch};
-use swarmlab_core::report::verdict::CertaintyKind;
 use swarmlab_core::scenario::ParsedScenario;
 
 use crate::runs::placement_claims::judge;

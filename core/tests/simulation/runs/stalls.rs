@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
-use swarmlab_core::report::stalls;
-use swarmlab_core::simulation::Options;
-use swarmlab_core::time::{MINUTE, SECOND, SimTime};
+use swarmlab_core::internal::report::stalls;
+use swarmlab_core::internal::simulation::Options;
+use swarmlab_core::internal::time::{MINUTE, SECOND, SimTime};
 
 use crate::docker::commands::typed;
 use crate::simulation;

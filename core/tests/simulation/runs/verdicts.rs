@@ -1,14 +1,14 @@
 //! Nothing reports success for a scenario that did not do what it says.
 
-use swarmlab_core::explore::batch::{Batch as _, BatchInput};
-use swarmlab_core::explore::sweep::{Sweep, SweepBatch};
-use swarmlab_core::lab::{Lab, Outcome, ParsedScenario, Search, Verdict};
-use swarmlab_core::maintenance::{MaintenanceOptions, Order, OrderBy, Rehearsal};
-use swarmlab_core::plan::PlanOptions;
+use swarmlab_core::internal::explore::batch::{Batch as _, BatchInput};
+use swarmlab_core::internal::explore::sweep::{Sweep, SweepBatch};
+use swarmlab_core::internal::lab::{Lab, Outcome, ParsedScenario, Search, Verdict};
+use swarmlab_core::internal::maintenance::{MaintenanceOptions, Order, OrderBy, Rehearsal};
+use swarmlab_core::internal::plan::PlanOptions;
+use swarmlab_core::internal::simulation::{Budget, Options, RunOptions, Simulation, bring_files};
+use swarmlab_core::internal::sizing::{self, Lose, ResizableCluster};
+use swarmlab_core::internal::{plan, time::SECOND};
 use swarmlab_core::scenario::Action;
-use swarmlab_core::simulation::{Budget, Options, RunOptions, Simulation, bring_files};
-use swarmlab_core::sizing::{self, Lose, ResizableCluster};
-use swarmlab_core::{plan, time::SECOND};
 
 /// The names of the functions that report success.
 fn successes(scenario: &ParsedScenario) -> Vec<&'static str> {

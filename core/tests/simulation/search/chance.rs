@@ -4,12 +4,12 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 use expect_test::{expect, expect_file};
-use swarmlab_core::explore::document::{Extent, document};
-use swarmlab_core::explore::fault::Kind;
+use swarmlab_core::internal::explore::document::{Extent, document};
+use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::report::document::text;
+use swarmlab_core::internal::report::verdict::{CertaintyKind, Verdict};
+use swarmlab_core::internal::time::SECOND;
 use swarmlab_core::lab::{Error, Lab, Search, SequenceFindings, SequenceSearch};
-use swarmlab_core::report::document::text;
-use swarmlab_core::report::verdict::{CertaintyKind, Verdict};
-use swarmlab_core::time::SECOND;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/chance");
 

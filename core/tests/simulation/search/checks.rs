@@ -1,13 +1,13 @@
 //! `swarmlab check`: scenarios in, faults that break them out.
 
 use expect_test::{Expect, expect};
-use swarmlab_core::explore::check::{Check, Search};
-use swarmlab_core::explore::fault::{Kind, TimedFault};
-use swarmlab_core::report::outcome::Outcome;
-use swarmlab_core::report::verdict::CertaintyKind;
+use swarmlab_core::internal::explore::check::{Check, Search};
+use swarmlab_core::internal::explore::fault::{Kind, TimedFault};
+use swarmlab_core::internal::report::outcome::Outcome;
+use swarmlab_core::internal::report::verdict::CertaintyKind;
+use swarmlab_core::internal::time::SECOND;
 use swarmlab_core::scenario::{Action, ParsedScenario};
 use swarmlab_core::simulation::RunOptions;
-use swarmlab_core::time::SECOND;
 
 fn check(text: &str, wanted: &Search, expected: &Expect) {
     let (scenario, _) = ParsedScenario::parse(text).expect("a valid scenario");

@@ -1,7 +1,7 @@
 //! Work that `check` and `sweep` skip or share between runs must not change a result.
 
-use swarmlab_core::simulation::{ExpectationOutcome, Options};
-use swarmlab_core::time::{MILLISECOND, SimTime};
+use swarmlab_core::internal::simulation::{ExpectationOutcome, Options};
+use swarmlab_core::internal::time::{MILLISECOND, SimTime};
 
 use crate::simulation;
 

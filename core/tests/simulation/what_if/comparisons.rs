@@ -3,8 +3,10 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
-use swarmlab_core::context::Ties;
-use swarmlab_core::explore::compare::{self, Both, Comparing, Comparison, ComparisonView};
+use swarmlab_core::internal::context::Ties;
+use swarmlab_core::internal::explore::compare::{
+    self, Both, Comparing, Comparison, ComparisonView,
+};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
 
@@ -416,7 +418,8 @@ fn the_same_later() {
 #[test]
 fn a_different_end() {
     let shop = read(SHOP);
-    let short = shop.edited(|it| it.until = Some(swarmlab_core::time::SimTime(20_000_000_000)));
+    let short =
+        shop.edited(|it| it.until = Some(swarmlab_core::internal::time::SimTime(20_000_000_000)));
     check(
         &shop,
         &short,

@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use expect_test::{expect, expect_file};
-use swarmlab_core::console::Console;
-use swarmlab_core::experiment::{Experiment, ExperimentEdit, ExperimentView, FactTopic};
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::experiment::{Experiment, ExperimentEdit, ExperimentView, FactTopic};
+use swarmlab_core::internal::report::document;
 use swarmlab_core::lab::Lab;
-use swarmlab_core::report::document;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Budget, RunOptions};
 

@@ -1,10 +1,10 @@
 //! A swarm that only waits for its quorum never becomes idle, but is not busy either.
 
-use swarmlab_core::maintenance::{MaintenanceOptions, Order, Rehearsal};
-use swarmlab_core::report::outcome::Outcome;
+use swarmlab_core::internal::maintenance::{MaintenanceOptions, Order, Rehearsal};
+use swarmlab_core::internal::report::outcome::Outcome;
+use swarmlab_core::internal::time::SECOND;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{End, RunOptions};
-use swarmlab_core::time::SECOND;
 
 const LOSS: &str = "- {at: 10s, crash: manager2}\n- {crash: manager3}\n";
 

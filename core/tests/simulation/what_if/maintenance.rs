@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
-use swarmlab_core::maintenance::{MaintenanceOptions, Order, Rehearsal};
-use swarmlab_core::simulation::{Options, RunOptions};
-use swarmlab_core::time::SECOND;
+use swarmlab_core::internal::maintenance::{MaintenanceOptions, Order, Rehearsal};
+use swarmlab_core::internal::simulation::{Options, RunOptions};
+use swarmlab_core::internal::time::SECOND;
 
 /// Maintains three workers of a cluster with 38 ports, in which `web` runs on worker12 and `db` on worker10. Requests
 /// for `web` enter at the manager and the first seven workers.

@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use expect_test::{expect, expect_file};
-use swarmlab_core::plan::{self, Deployment, PlanOptions};
+use swarmlab_core::internal::plan::{self, Deployment, PlanOptions};
+use swarmlab_core::internal::simulation::{Options, RunOptions, Simulation};
+use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::{Options, RunOptions, Simulation};
-use swarmlab_core::time::SimTime;
 
 use crate::docker::stack_files::STACK_FILES;
 use crate::docker::stacks::with_files;

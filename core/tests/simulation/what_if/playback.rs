@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use expect_test::{expect, expect_file};
-use swarmlab_core::console::Console;
-use swarmlab_core::experiment::{
+use swarmlab_core::internal::console::Console;
+use swarmlab_core::internal::experiment::{
     CommentText, Experiment, ExperimentBoard, ExperimentEdit, ExperimentPlayback, ExperimentTexts,
     ExperimentView, VariantNumber,
 };

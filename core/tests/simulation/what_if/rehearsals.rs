@@ -1,7 +1,7 @@
 //! The loss of nodes in a plan, and what a plan says that it does not know.
 
-use swarmlab_core::plan::{self, Deployment, DeploymentPlan, PlanOptions};
-use swarmlab_core::simulation::Options;
+use swarmlab_core::internal::plan::{self, Deployment, DeploymentPlan, PlanOptions};
+use swarmlab_core::internal::simulation::Options;
 
 /// A plan for a service that needs all of these workers.
 fn planned(workers: usize, heartbeat: &str, mode: &str) -> DeploymentPlan {

@@ -1,9 +1,11 @@
 //! `manager/controlapi/service_test.go`: TestJobService, TestServiceValidateJob; and the job that
 //! `jobs_test.go` creates through the control API.
 
-use swarmlab_core::control;
-use swarmlab_core::model::{JobIteration, JobStatus, ServiceMode, TaskState, UpdateConfig};
-use swarmlab_core::time::SECOND;
+use swarmlab_core::internal::control;
+use swarmlab_core::internal::model::{
+    JobIteration, JobStatus, ServiceMode, TaskState, UpdateConfig,
+};
+use swarmlab_core::internal::time::SECOND;
 
 use super::support::{COMPLETE, Jobs, node, spec};
 

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use swarmlab_core::ids::{NodeId, ServiceId};
-use swarmlab_core::model::{
+use swarmlab_core::internal::ids::{NodeId, ServiceId};
+use swarmlab_core::internal::model::{
     Availability, JobIteration, NodeState, ServiceMode, ServiceSpec, TaskState,
 };
-use swarmlab_core::store::Transaction;
+use swarmlab_core::internal::store::Transaction;
 
 use super::support::{COMPLETE, Jobs, job, job_with, log_driver, node, nodes, spec, task};
 
@@ -177,7 +177,7 @@ fn max_attempts_do_not_bind_a_global_job() {
     for _ in 0..10 {
         let last = jobs.tasks(|task| task.desired_state == COMPLETE);
         jobs.set_state(last[0].id, TaskState::Failed);
-        jobs.wait(swarmlab_core::time::SECOND);
+        jobs.wait(swarmlab_core::internal::time::SECOND);
     }
     assert_eq!(jobs.tasks(|_| true).len(), 11);
 }

@@ -4,8 +4,8 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::model::{RestartCondition, ServiceMode, TaskState};
-use swarmlab_core::time::SECOND;
+use swarmlab_core::internal::model::{RestartCondition, ServiceMode, TaskState};
+use swarmlab_core::internal::time::SECOND;
 
 use super::support::{COMPLETE, JOB_10_OF_30, Jobs, job, job_with, node, spec, task};
 

@@ -1,9 +1,9 @@
 //! `manager/orchestrator/jobs/replicated/reconciler_test.go`
 
-use swarmlab_core::ids::ServiceId;
-use swarmlab_core::model::{JobIteration, ServiceMode, TaskState};
-use swarmlab_core::orchestrator::jobs::replicated::{Underflow, reconcile};
-use swarmlab_core::orchestrator::restart::RestartSupervisor;
+use swarmlab_core::internal::ids::ServiceId;
+use swarmlab_core::internal::model::{JobIteration, ServiceMode, TaskState};
+use swarmlab_core::internal::orchestrator::jobs::replicated::{Underflow, reconcile};
+use swarmlab_core::internal::orchestrator::restart::RestartSupervisor;
 
 use super::support::{COMPLETE, JOB_10_OF_30, Jobs, job, log_driver, slots, task};
 

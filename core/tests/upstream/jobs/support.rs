@@ -3,16 +3,16 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use swarmlab_core::context::{Components, Settings};
-use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
-use swarmlab_core::model::{
+use swarmlab_core::internal::context::{Components, Settings};
+use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::model::{
     Annotations, DriverConfig, JobIteration, JobStatus, Node, NodeRole, NodeState,
     RestartCondition, RestartPolicy, Service, ServiceMode, ServiceSpec, Task, TaskSpec, TaskState,
     Version,
 };
-use swarmlab_core::store::Transaction;
-use swarmlab_core::swarm::Swarm;
-use swarmlab_core::time::{MILLISECOND, SimTime};
+use swarmlab_core::internal::store::Transaction;
+use swarmlab_core::internal::swarm::Swarm;
+use swarmlab_core::internal::time::{MILLISECOND, SimTime};
 
 pub(crate) const COMPLETE: TaskState = TaskState::Complete;
 pub(crate) const JOB_10_OF_30: ServiceMode = ServiceMode::ReplicatedJob {

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::ids::{NodeId, TaskId, VolumeId};
-use swarmlab_core::model::{
+use swarmlab_core::internal::ids::{NodeId, TaskId, VolumeId};
+use swarmlab_core::internal::model::{
     Annotations, GenericResource, Meta, NodeDescription, NodeRole, Resources, RestartCondition,
     ServiceMode, TaskState, Volume, VolumeAccess, VolumeAttachment, VolumeAvailability,
     VolumeRequest,
 };
-use swarmlab_core::store::Transaction;
+use swarmlab_core::internal::store::Transaction;
 
 use super::support::{Scene, node, policy, service, task};
 

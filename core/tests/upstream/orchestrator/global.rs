@@ -2,8 +2,10 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
-use swarmlab_core::model::{Availability, NodeState, RestartCondition, ServiceMode, TaskState};
+use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::model::{
+    Availability, NodeState, RestartCondition, ServiceMode, TaskState,
+};
 
 use super::support::{Scene, node, policy, service, task};
 

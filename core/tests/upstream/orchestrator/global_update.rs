@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
-use swarmlab_core::model::{
+use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::model::{
     Availability, FailureAction, NodeState, RestartCondition, ServiceMode, TaskState, UpdateConfig,
     UpdateOrder, UpdateState,
 };
-use swarmlab_core::time::MILLISECOND;
+use swarmlab_core::internal::time::MILLISECOND;
 
 use super::support::{Scene, node, policy, service, task};
 

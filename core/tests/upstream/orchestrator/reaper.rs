@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::ids::{ServiceId, TaskId};
-use swarmlab_core::model::{RestartCondition, ServiceMode, TaskState};
+use swarmlab_core::internal::ids::{ServiceId, TaskId};
+use swarmlab_core::internal::model::{RestartCondition, ServiceMode, TaskState};
 
 use super::support::{Scene, policy, scale, service, task};
 

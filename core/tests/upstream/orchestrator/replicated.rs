@@ -1,6 +1,8 @@
 //! `manager/orchestrator/replicated`.
 
-use swarmlab_core::model::{Availability, NodeState, RestartCondition, ServiceMode, TaskState};
+use swarmlab_core::internal::model::{
+    Availability, NodeState, RestartCondition, ServiceMode, TaskState,
+};
 
 use super::support::{Scene, node, policy, scale, service, task};
 
@@ -224,7 +226,7 @@ fn test_initialization_node_down() {
 /// a manager applied a status takes precedence over the time at which it was observed.
 #[test]
 fn test_task_sort() {
-    use swarmlab_core::time::SimTime;
+    use swarmlab_core::internal::time::SimTime;
     for (applied, gone) in [(false, 2), (true, 0)] {
         let mut made = None;
         let mut scene = Scene::reaped(|tx| {

@@ -2,15 +2,15 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::context::{Components, Settings};
-use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
-use swarmlab_core::model::{
+use swarmlab_core::internal::context::{Components, Settings};
+use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::model::{
     Annotations, Node, NodeRole, NodeState, RestartCondition, RestartPolicy, Service, ServiceMode,
     ServiceSpec, Task, TaskSpec, TaskState, Version,
 };
-use swarmlab_core::store::Transaction;
-use swarmlab_core::swarm::Swarm;
-use swarmlab_core::time::MILLISECOND;
+use swarmlab_core::internal::store::Transaction;
+use swarmlab_core::internal::swarm::Swarm;
+use swarmlab_core::internal::time::MILLISECOND;
 
 pub(crate) struct Scene {
     pub(crate) swarm: Swarm,

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::constraint::{Constraint, NodeProperties, parse_all};
-use swarmlab_core::model::{Engine, Node, NodeDescription, Platform};
-use swarmlab_core::scheduler::filters::{FilterKind, Pipeline};
+use swarmlab_core::internal::constraint::{Constraint, NodeProperties, parse_all};
+use swarmlab_core::internal::model::{Engine, Node, NodeDescription, Platform};
+use swarmlab_core::internal::scheduler::filters::{FilterKind, Pipeline};
 
 use super::support::{labels, node, pending, with_spec};
 

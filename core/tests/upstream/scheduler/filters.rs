@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
-use swarmlab_core::model::{
+use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::model::{
     DriverConfig, Endpoint, GenericResource, Mount, MountType, Network, NetworkAttachment,
     NetworkSpec, Node, NodeDescription, NodeState, Platform, PortConfig, PortProtocol, PublishMode,
     Task, TaskState,

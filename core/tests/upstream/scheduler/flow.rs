@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
-use swarmlab_core::kernel::World as _;
-use swarmlab_core::model::{NodeState, TaskState, Version};
+use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::kernel::World as _;
+use swarmlab_core::internal::model::{NodeState, TaskState, Version};
 
 use super::support::{Cluster, node, node_in_state, on, pending, pending_of, service, with_spec};
 

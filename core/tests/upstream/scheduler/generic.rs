@@ -1,7 +1,7 @@
 //! `api/genericresource`: claiming and reclaiming resources.
 
+use swarmlab_core::internal::scheduler::generic::{claim, consume, has_enough, reclaim};
 use swarmlab_core::model::GenericResource;
-use swarmlab_core::scheduler::generic::{claim, consume, has_enough, reclaim};
 
 use super::support::{discrete, named, request};
 

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::ids::{NodeId, TaskId};
+use swarmlab_core::internal::ids::{NodeId, TaskId};
+use swarmlab_core::internal::scheduler::view::SchedulerView;
 use swarmlab_core::model::{GenericResource, Node, NodeDescription, Resources, Task};
-use swarmlab_core::scheduler::view::SchedulerView;
 
 use super::support::{discrete, named, node, pending, request, set_description, with_spec};
 

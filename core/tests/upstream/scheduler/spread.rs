@@ -1,7 +1,7 @@
 //! `scheduler_test.go`: placement preferences.
 
-use swarmlab_core::ids::{NodeId, ServiceId};
-use swarmlab_core::model::{Task, TaskState};
+use swarmlab_core::internal::ids::{NodeId, ServiceId};
+use swarmlab_core::internal::model::{Task, TaskState};
 
 use super::support::{
     Cluster, discrete, labelled, on, pending_of, request, service, set_resources, with_spec,

@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use swarmlab_core::context::{Components, Settings};
-use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
-use swarmlab_core::model::{
+use swarmlab_core::internal::context::{Components, Settings};
+use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::model::{
     Annotations, Engine, GenericRequest, GenericResource, Labels, Node, NodeDescription, NodeRole,
     NodeState, Plugin, Resources, Service, ServiceSpec, Task, TaskSpec, TaskState, Version,
 };
-use swarmlab_core::store::Transaction;
-use swarmlab_core::swarm::Swarm;
-use swarmlab_core::time::MINUTE;
+use swarmlab_core::internal::store::Transaction;
+use swarmlab_core::internal::swarm::Swarm;
+use swarmlab_core::internal::time::MINUTE;
 
 pub(crate) struct Cluster {
     pub(crate) swarm: Swarm,

@@ -1,7 +1,7 @@
 //! `topology_test.go`: where a volume is accessible.
 
-use swarmlab_core::model::Labels;
-use swarmlab_core::scheduler::volumes::is_in_topology;
+use swarmlab_core::internal::model::Labels;
+use swarmlab_core::internal::scheduler::volumes::is_in_topology;
 
 use super::support::labels;
 

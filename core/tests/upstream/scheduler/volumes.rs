@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::ids::{NodeId, ServiceId, TaskId, VolumeId};
-use swarmlab_core::model::{
+use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId, VolumeId};
+use swarmlab_core::internal::model::{
     Annotations, Meta, Mount, MountType, Node, NodeCsiInfo, NodeDescription, Task, TaskState,
     Volume, VolumeAccess, VolumeAttachment, VolumeAvailability, VolumePublishState,
     VolumePublishStatus, VolumeRequest, VolumeScope, VolumeSharing,
 };
-use swarmlab_core::scheduler::volumes::VolumeSet;
+use swarmlab_core::internal::scheduler::volumes::VolumeSet;
 
 use super::support::{
     Cluster, labels, node, on, pending, pending_of, service, set_description, with_spec,

@@ -1,8 +1,10 @@
 //! Updates during other changes, and their status messages.
 
-use swarmlab_core::control;
-use swarmlab_core::model::{ServiceMode, Task, TaskState, UpdateConfig, UpdateOrder, UpdateState};
-use swarmlab_core::time::{MILLISECOND, SECOND};
+use swarmlab_core::internal::control;
+use swarmlab_core::internal::model::{
+    ServiceMode, Task, TaskState, UpdateConfig, UpdateOrder, UpdateState,
+};
+use swarmlab_core::internal::time::{MILLISECOND, SECOND};
 
 use super::support::{Scene, config, obedient, spec};
 

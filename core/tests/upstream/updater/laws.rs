@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use proptest::prelude::*;
-use swarmlab_core::model::{
+use swarmlab_core::internal::model::{
     FailureAction, RestartCondition, Task, TaskState, UpdateConfig, UpdateOrder, UpdateState,
 };
-use swarmlab_core::rng::Stream;
-use swarmlab_core::time::MILLISECOND;
+use swarmlab_core::internal::rng::Stream;
+use swarmlab_core::internal::time::MILLISECOND;
 
 use super::support::{Scene, set_restart, spec};
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::model::{
+use swarmlab_core::internal::model::{
     FailureAction, RestartCondition, Task, TaskState, UpdateConfig, UpdateState,
 };
 

@@ -2,17 +2,17 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::context::{Components, RecordKind, Settings};
-use swarmlab_core::control;
-use swarmlab_core::ids::{ServiceId, TaskId};
-use swarmlab_core::kernel::World as _;
-use swarmlab_core::model::{
+use swarmlab_core::internal::context::{Components, RecordKind, Settings};
+use swarmlab_core::internal::control;
+use swarmlab_core::internal::ids::{ServiceId, TaskId};
+use swarmlab_core::internal::kernel::World as _;
+use swarmlab_core::internal::model::{
     Annotations, RestartCondition, RestartPolicy, Service, ServiceMode, ServiceSpec, Task,
     TaskState, UpdateConfig, UpdateState, UpdateStatus,
 };
-use swarmlab_core::store::{Change, Transaction};
-use swarmlab_core::swarm::Swarm;
-use swarmlab_core::time::{MILLISECOND, SimTime};
+use swarmlab_core::internal::store::{Change, Transaction};
+use swarmlab_core::internal::swarm::Swarm;
+use swarmlab_core::internal::time::{MILLISECOND, SimTime};
 
 /// The reaction of an agent to a changed task: the state that it reports, if any.
 pub(crate) type Agent<'a> = &'a mut dyn FnMut(&Task) -> Option<TaskState>;

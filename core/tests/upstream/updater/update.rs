@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::model::{
+use swarmlab_core::internal::model::{
     DriverConfig, FailureAction, Node, NodeRole, NodeState, RestartCondition, Task, TaskState,
     UpdateConfig, UpdateOrder, UpdateState,
 };
-use swarmlab_core::time::{MILLISECOND, MINUTE};
+use swarmlab_core::internal::time::{MILLISECOND, MINUTE};
 
 use super::support::{Scene, config, obedient, set_restart, spec};
 

@@ -8,6 +8,7 @@ import { expect, test } from "vitest";
 import { Console } from "../../../pkg/swarmlab_wasm_bg.js";
 import { at, leading } from "../../src/build/actions";
 import type { Line, Mechanism, Message, MessageArgs, Narration, News, NodeView } from "../../src/core";
+import { hasCode } from "../../src/messages/code";
 import { say } from "../../src/messages/words.ko";
 import { noteAt, sentences } from "../../src/narrator/sentences";
 import { nodeActions } from "../../src/build/node-actions";
@@ -50,7 +51,7 @@ function agrees(message: Message, cards: Cards): boolean | undefined {
   const own = (name: string) => tasks.filter((one) => one.service === service(name)?.id);
   const running = (name: string) => own(name).filter((one) => one.runs && isWanted(one)).length;
   const wanted = (name: string) => service(name)?.replicas ?? own(name).filter(isWanted).length;
-  const { code, args } = message;
+  const { code, args } = message as AnyMessage;
   switch (code) {
     case "narration.happened":
       return agrees(args.event, cards);
@@ -66,7 +67,7 @@ function agrees(message: Message, cards: Cards): boolean | undefined {
       return args.running === running(args.service) && args.wanted === wanted(args.service);
     case "narration.stopping":
     case "narration.still_reported": {
-      if (args.state.code !== "narration.running") return false;
+      if (!hasCode(args.state, "narration.running")) return false;
       const counted = own(args.state.args.service).filter((one) =>
         code === "narration.stopping" ? one.runs && !isWanted(one) : one.state === RUNNING,
       );

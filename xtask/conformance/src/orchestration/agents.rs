@@ -1,8 +1,8 @@
 //! Simulates the agents of all nodes, with the timing and the failures that a vector specifies.
 
-use swarmlab_core::ids::{NodeId, TaskId};
-use swarmlab_core::model::{Task, TaskState};
-use swarmlab_core::time::MILLISECOND;
+use swarmlab_core::internal::ids::{NodeId, TaskId};
+use swarmlab_core::internal::model::{Task, TaskState};
+use swarmlab_core::internal::time::MILLISECOND;
 
 use super::Failing;
 use super::play::{Play, distinct_slots, has_new_spec};

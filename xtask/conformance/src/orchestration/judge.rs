@@ -6,8 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use swarmlab_core::model::TaskState;
-use swarmlab_core::time::{MILLISECOND, SECOND, SimTime};
+use swarmlab_core::internal::model::TaskState;
+use swarmlab_core::internal::time::{MILLISECOND, SECOND, SimTime};
 
 use super::play::{Play, distinct_slots, has_new_spec};
 use super::{Expectation, Kind, Vector};

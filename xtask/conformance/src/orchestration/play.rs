@@ -3,16 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use swarmlab_core::context::{Components, RecordKind, Settings, Ties};
-use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
-use swarmlab_core::kernel::World as _;
-use swarmlab_core::model::{
+use swarmlab_core::internal::context::{Components, RecordKind, Settings, Ties};
+use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::kernel::World as _;
+use swarmlab_core::internal::model::{
     Availability, NodeDescription, NodeSpec, NodeState, RestartPolicy, Service, ServiceMode, Task,
     TaskState, UpdateConfig, Version,
 };
-use swarmlab_core::store::{Change, Delta, Transaction};
-use swarmlab_core::swarm::Swarm;
-use swarmlab_core::time::{MILLISECOND, SimTime};
+use swarmlab_core::internal::store::{Change, Delta, Transaction};
+use swarmlab_core::internal::swarm::Swarm;
+use swarmlab_core::internal::time::{MILLISECOND, SimTime};
 
 use super::agents::Act;
 use super::{ExistingTask, Update, Vector};

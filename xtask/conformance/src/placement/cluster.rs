@@ -3,18 +3,18 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use swarmlab_core::constraint::Constraint;
-use swarmlab_core::context::{Settings, Ties};
-use swarmlab_core::ids::{IdTexts, NodeId, ServiceId, TaskId};
-use swarmlab_core::model::{
+use swarmlab_core::internal::constraint::Constraint;
+use swarmlab_core::internal::context::{Settings, Ties};
+use swarmlab_core::internal::ids::{IdTexts, NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::model::{
     self, Annotations, ContainerSpec, DriverConfig, Engine, GenericRequest, GenericResource, Mount,
     MountType, NodeDescription, NodeSpec, Placement, Platform, Plugin, PortConfig, PortProtocol,
     PublishMode, ResourceAmounts, ResourceRequirements, Resources, TaskSpec, TaskState, Version,
 };
-use swarmlab_core::rng::Stream;
-use swarmlab_core::store::Transaction;
-use swarmlab_core::swarm::Swarm;
-use swarmlab_core::time::{HOUR, SECOND};
+use swarmlab_core::internal::rng::Stream;
+use swarmlab_core::internal::store::Transaction;
+use swarmlab_core::internal::swarm::Swarm;
+use swarmlab_core::internal::time::{HOUR, SECOND};
 
 use super::vector::{Generic, Node, Outcome, Spec, Step, Vector};
 use crate::scene::{self, VectorTaskTemplate};

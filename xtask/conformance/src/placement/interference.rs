@@ -7,11 +7,11 @@
 
 use std::cmp::Ordering;
 
-use swarmlab_core::context::Context;
-use swarmlab_core::ids::NodeId;
+use swarmlab_core::internal::context::Context;
+use swarmlab_core::internal::ids::NodeId;
+use swarmlab_core::internal::scheduler::filters::{FilterKind, Pipeline};
+use swarmlab_core::internal::scheduler::view::SchedulerView;
 use swarmlab_core::model::Task;
-use swarmlab_core::scheduler::filters::{FilterKind, Pipeline};
-use swarmlab_core::scheduler::view::SchedulerView;
 
 use super::cluster::Cluster;
 use super::replay::{Outcomes, have_same_unassigned};

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use swarmlab_core::ids::{NodeId, TaskId};
+use swarmlab_core::internal::ids::{NodeId, TaskId};
 
 use super::cluster::Cluster;
 use super::guided::{self, Order};

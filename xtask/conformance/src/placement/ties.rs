@@ -7,12 +7,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use swarmlab_core::context::Context;
-use swarmlab_core::ids::{NodeId, ServiceId};
-use swarmlab_core::model::{Task, TaskState};
-use swarmlab_core::scheduler::filters::{FilterKind, Pipeline};
-use swarmlab_core::scheduler::view::{NodeInfo, SchedulerView};
-use swarmlab_core::scheduler::{Scheduler, generic};
+use swarmlab_core::internal::context::Context;
+use swarmlab_core::internal::ids::{NodeId, ServiceId};
+use swarmlab_core::internal::model::{Task, TaskState};
+use swarmlab_core::internal::scheduler::filters::{FilterKind, Pipeline};
+use swarmlab_core::internal::scheduler::view::{NodeInfo, SchedulerView};
+use swarmlab_core::internal::scheduler::{Scheduler, generic};
 
 use super::cluster::Cluster;
 use super::summary::{branch_value, effective_levels};

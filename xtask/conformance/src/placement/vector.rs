@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
-use swarmlab_core::model::{Availability, Labels, NodeRole, NodeState, TaskState};
+use swarmlab_core::internal::model::{Availability, Labels, NodeRole, NodeState, TaskState};
 
 /// A cluster, the steps applied to it, and what the real scheduler did in many runs.
 #[derive(Clone, Debug, Deserialize)]

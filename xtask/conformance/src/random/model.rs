@@ -2,12 +2,12 @@
 
 use anyhow::Context as _;
 use serde_json::{Map, Value, json};
-use swarmlab_core::context::RecordKind;
-use swarmlab_core::docker::http::Request;
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::docker::http::Request;
+use swarmlab_core::internal::shell::quoted;
+use swarmlab_core::internal::time::{SECOND, SimTime};
 use swarmlab_core::scenario::{Action, ParsedScenario};
-use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::{SECOND, SimTime};
 
 use super::digest::{self, LIST_FORMAT, ROUTES};
 use super::recording::{Printed, RandomRun, RandomStep, SwarmState};

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use swarmlab_core::chance::{Choice, ChoiceKind, ChoiceOptions, ChoiceValue, Race};
-use swarmlab_core::time::{MILLISECOND, SECOND};
+use swarmlab_core::internal::chance::{Choice, ChoiceKind, ChoiceOptions, ChoiceValue, Race};
+use swarmlab_core::internal::time::{MILLISECOND, SECOND};
 
 use super::facts::{Facts, Mismatch, Weight};
 use super::model::Model;

@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use swarmlab_core::dispatcher::ASSIGNMENT_BATCH_WAIT_NS;
-use swarmlab_core::model::TaskState;
+use swarmlab_core::internal::dispatcher::ASSIGNMENT_BATCH_WAIT_NS;
+use swarmlab_core::internal::model::TaskState;
 
 use super::{RecordedTask, Recording, losses};
 

@@ -1,6 +1,6 @@
 //! Containers of tasks that recorded commands stopped, killed or told to exit.
 
-use swarmlab_core::model::TaskState;
+use swarmlab_core::internal::model::TaskState;
 
 use super::{RecordedTask, Recording, Step};
 

@@ -7,11 +7,11 @@
 
 use std::collections::BTreeMap;
 
-use swarmlab_core::context::{Choices, StartFailure, TaskChoice};
-use swarmlab_core::engine::Health;
-use swarmlab_core::model::TaskState;
-use swarmlab_core::time::SimTime;
-use swarmlab_core::units::Duration;
+use swarmlab_core::internal::context::{Choices, StartFailure, TaskChoice};
+use swarmlab_core::internal::engine::Health;
+use swarmlab_core::internal::model::TaskState;
+use swarmlab_core::internal::time::SimTime;
+use swarmlab_core::internal::units::Duration;
 
 use super::assignments::Assignments;
 use super::programs::Programs;

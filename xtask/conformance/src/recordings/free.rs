@@ -12,7 +12,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use swarmlab_core::model::TaskState;
+use swarmlab_core::internal::model::TaskState;
 
 use super::picture::Pictures;
 use super::play::{Answer, Played};

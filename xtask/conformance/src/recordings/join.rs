@@ -1,7 +1,7 @@
 //! Machines that join a recorded swarm. Recordings have placeholders for the join tokens, which the
 //! simulation replaces by the valid ones.
 
-use swarmlab_core::model::{Labels, NodeRole};
+use swarmlab_core::internal::model::{Labels, NodeRole};
 use swarmlab_core::scenario::NodeSetup;
 
 use super::{Recording, Step};

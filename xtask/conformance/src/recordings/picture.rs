@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use swarmlab_core::model::TaskState;
-use swarmlab_core::swarm::Swarm;
+use swarmlab_core::internal::model::TaskState;
+use swarmlab_core::internal::swarm::Swarm;
 
 use super::Recording;
 use super::programs::ends;

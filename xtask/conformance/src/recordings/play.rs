@@ -5,16 +5,16 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use swarmlab_core::context::{Choices, RecordKind};
-use swarmlab_core::dispatcher::FOLLOWED_REPORT_NS;
-use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
-use swarmlab_core::model::{
+use swarmlab_core::internal::context::{Choices, RecordKind};
+use swarmlab_core::internal::dispatcher::FOLLOWED_REPORT_NS;
+use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::model::{
     Availability, Node, NodeRole, NodeState, Platform, Service, ServiceMode, Task, UpdateState,
 };
-use swarmlab_core::scenario::{Action, NodeSetup, ParsedScenario, Scenario};
+use swarmlab_core::internal::scenario::{Action, NodeSetup, ParsedScenario, Scenario};
+use swarmlab_core::internal::store::{Change, Delta};
+use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::store::{Change, Delta};
-use swarmlab_core::time::SimTime;
 
 use super::choices::moment;
 use super::picture::{Picture, Pictures};

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use swarmlab_core::engine::{Behaviour, Image};
-use swarmlab_core::time::SECOND;
-use swarmlab_core::units::Duration;
+use swarmlab_core::internal::engine::{Behaviour, Image};
+use swarmlab_core::internal::time::SECOND;
+use swarmlab_core::internal::units::Duration;
 
 use super::recording::{Recording, Step};
 

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use swarmlab_core::model::TaskState;
+use swarmlab_core::internal::model::TaskState;
 
 /// One run of a recorded scenario. Times are in seconds since its start.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use swarmlab_core::model::TaskState;
+use swarmlab_core::internal::model::TaskState;
 
 use super::recording::{NodeAtStart, NodeChange, RecordedTask, ServiceChange, TaskChange};
 use super::texts::mask_ids;

@@ -33,7 +33,6 @@ use crate::state::context::PendingReason;
 use crate::state::message::Message;
 use crate::state::model::Task;
 pub use trial::Trial;
-#[doc(hidden)]
 pub use {
     constraint::ConstraintFilter, host_port::HostPortFilter, max_replicas::MaxReplicasFilter,
     platform::PlatformFilter, plugin::PluginFilter, ready::ReadyFilter, resource::ResourceFilter,

@@ -8,7 +8,7 @@ use crate::base::units::{Bytes, Cpus};
 use crate::run::scenario::ParsedScenario;
 use crate::state::model::{Availability, NodeRole};
 
-/// The machines of a cluster, for [`Lab::new`](crate::lab::Lab::new).
+/// The machines of a cluster, for [`Lab::new`](crate::tools::lab::Lab::new).
 #[derive(Clone, Default)]
 #[must_use]
 pub struct ClusterBuilder {
@@ -67,7 +67,7 @@ impl NodeBuilder {
         self
     }
 
-    /// Leaves it outside of the swarm until [`Operation::join`](crate::lab::Operation::join).
+    /// Leaves it outside of the swarm until [`Operation::join`](crate::tools::lab::Operation::join).
     pub const fn outside(mut self) -> Self {
         self.0.joined = Some(false);
         self

@@ -637,7 +637,7 @@ fn generic_resources(file: &BTreeMap<String, GenericFile>) -> Vec<GenericResourc
 }
 
 /// The default address of the node with this index, starting at 192.168.56.11.
-pub(crate) fn default_address(index: usize) -> String {
+pub fn default_address(index: usize) -> String {
     const FIRST_SUBNET: Ipv4Addr = Ipv4Addr::new(192, 168, 56, 0);
     const SKIPPED_HOST_COUNT: u32 = 10;
     const ADDRESSES_PER_SUBNET: u32 = 256;

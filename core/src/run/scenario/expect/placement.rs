@@ -13,7 +13,7 @@ const MAIN_SERVICE_COUNT_MAX: usize = 6;
 /// A claim about how the serving tasks of a service are spread over nodes, or over the values of a
 /// label.
 ///
-/// Scenario files and [`Property`](crate::lab::Property) also make such claims about several
+/// Scenario files and [`Property`](crate::tools::lab::Property) also make such claims about several
 /// services or nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]

@@ -58,7 +58,7 @@ impl FailureKind {
         }
     }
 
-    /// Returns the kind of fault, if a [`Search`](crate::explore::check::Search) can name it.
+    /// Returns the kind of fault, if a [`Search`](crate::tools::explore::check::Search) can name it.
     pub const fn fault(self) -> Option<Kind> {
         match self {
             Self::Fault(kind) => Some(kind),

@@ -4,17 +4,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use swarmlab_core::agent::Container;
-use swarmlab_core::availability::uptime::ServiceUptime;
-use swarmlab_core::context::RecordKind;
-use swarmlab_core::ids::{NodeId, TaskId};
-use swarmlab_core::model::{Node, Task, TaskState, UpdateStatus};
-use swarmlab_core::report::finding::RatedFinding;
-use swarmlab_core::report::outcome::Outcome;
+use swarmlab_core::internal::agent::Container;
+use swarmlab_core::internal::availability::uptime::ServiceUptime;
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::ids::{NodeId, TaskId};
+use swarmlab_core::internal::model::{Node, Task, TaskState, UpdateStatus};
+use swarmlab_core::internal::report::finding::RatedFinding;
+use swarmlab_core::internal::report::outcome::Outcome;
+use swarmlab_core::internal::time::SimTime;
+use swarmlab_core::internal::view::mechanism;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::SimTime;
-use swarmlab_core::view::mechanism;
 
 /// A container that runs.
 #[derive(Debug)]

@@ -13,15 +13,15 @@ mod slots;
 use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
-use swarmlab_core::availability::uptime;
-use swarmlab_core::experiment::{
+use swarmlab_core::internal::availability::uptime;
+use swarmlab_core::internal::experiment::{
     Experiment, ExperimentResult, ShownRun, TimetableCell, TimetableRow, TimetableRowKind,
 };
-use swarmlab_core::report::document::DocumentPart;
-use swarmlab_core::report::outcome::Outcome;
+use swarmlab_core::internal::report::document::DocumentPart;
+use swarmlab_core::internal::report::outcome::Outcome;
+use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::SimTime;
 
 use self::film::Film;
 use self::phrases::{blanks, tail};

@@ -1,6 +1,6 @@
 //! Reads the sentences of a report as a person would: by their words.
 
-use swarmlab_core::time::{briefly, parse_duration};
+use swarmlab_core::internal::time::{briefly, parse_duration};
 
 /// Returns what stands in `text` for each `{}` of `template`. Alternatives are separated by `|`.
 pub(super) fn blanks<'t, const N: usize>(text: &'t str, template: &str) -> Option<[&'t str; N]> {

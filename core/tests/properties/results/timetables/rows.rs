@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use swarmlab_core::context::{RaftStep, RecordKind};
-use swarmlab_core::experiment::{TimetableRow, TimetableRowKind};
-use swarmlab_core::model::{Task, TaskState, UpdateState};
-use swarmlab_core::report::traffic;
-use swarmlab_core::request_stats::RequestResult;
-use swarmlab_core::time::{SECOND, SimTime};
+use swarmlab_core::internal::context::{RaftStep, RecordKind};
+use swarmlab_core::internal::experiment::{TimetableRow, TimetableRowKind};
+use swarmlab_core::internal::model::{Task, TaskState, UpdateState};
+use swarmlab_core::internal::report::traffic;
+use swarmlab_core::internal::request_stats::RequestResult;
+use swarmlab_core::internal::time::{SECOND, SimTime};
 
 use super::film::{Film, FilmFrame, FilmedContainer};
 use super::phrases::{blanks, counts, holds_for, lasts, names, tail};

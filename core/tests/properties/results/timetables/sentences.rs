@@ -1,8 +1,8 @@
 //! Decides whether a sentence of an answer is true of a film. One that it cannot read is not.
 
-use swarmlab_core::cause::EffectKind;
-use swarmlab_core::model::{Task, TaskState, UpdateState};
-use swarmlab_core::time::parse_duration;
+use swarmlab_core::internal::cause::EffectKind;
+use swarmlab_core::internal::model::{Task, TaskState, UpdateState};
+use swarmlab_core::internal::time::parse_duration;
 
 use super::film::Film;
 use super::phrases::{blanks, counts, holds_for, lasts, names, tail};

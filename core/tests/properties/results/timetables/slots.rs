@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use swarmlab_core::context::RecordKind;
-use swarmlab_core::model::{Task, TaskState};
+use swarmlab_core::internal::context::RecordKind;
+use swarmlab_core::internal::model::{Task, TaskState};
 
 use super::film::{Film, FilmFrame};
 

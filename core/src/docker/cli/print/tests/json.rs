@@ -66,8 +66,9 @@ fn services_are_inspected() {
     };
     let ours = inspect(std::slice::from_ref(&object), &InspectFormat::Json).expect("JSON");
     assert_eq!(without_own(&ours), without_own(&output("service-inspect")));
-    let template =
-        Template::parse("{{.Spec.Name}} {{json .Spec.Labels}} {{index .Spec.Labels \"tier\"}}");
+    let template = Template::parse_format(
+        "{{.Spec.Name}} {{json .Spec.Labels}} {{index .Spec.Labels \"tier\"}}",
+    );
     let format = InspectFormat::Template(template.expect("a template"));
     assert_eq!(
         inspect(&[object], &format),

@@ -2,11 +2,11 @@
 
 use std::fmt::Write as _;
 
-use crate::base::units::decimal_text;
-use crate::state::model::{
+use swarmlab_core::internal::model::{
     GenericResource, Labels, MountType, Node, Placement, Platform, PublishMode, ResourceAmounts,
     Resources, ServiceMode, ServiceSpec,
 };
+use swarmlab_core::internal::units::decimal_text;
 
 fn add_labels(line: &mut String, prefix: &str, labels: &Labels) {
     for (key, value) in labels {

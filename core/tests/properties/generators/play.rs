@@ -7,13 +7,13 @@ use std::time::Duration;
 
 use super::command;
 use super::plan::{IMAGES, Plan, PlanStep};
-use crate::base::collections::StableSort as _;
-use crate::run::scenario::{Action, NodeSetup, ParsedScenario, default_address};
-use crate::shell::quoted;
-use crate::state::model::{
+use swarmlab_core::internal::collections::StableSort as _;
+use swarmlab_core::internal::model::{
     GenericResource, Node, NodeRole, NodeState, Platform, ServiceMode, TaskState, UpdateConfig,
 };
-use crate::tools::lab::{Fault, Lab, Session};
+use swarmlab_core::internal::scenario::{Action, NodeSetup, ParsedScenario, default_address};
+use swarmlab_core::internal::shell::quoted;
+use swarmlab_core::lab::{Fault, Lab, Session};
 
 /// The CPU of a node that does not describe its resources.
 const CPU_NANO: i64 = 4_000_000_000;
@@ -49,7 +49,7 @@ impl Plan {
     ///     }
     /// });
     /// ```
-    pub fn play(&self) -> Session {
+    pub(crate) fn play(&self) -> Session {
         let mut player = PlanPlayer {
             session: Lab::new(self.cluster())
                 .start()
@@ -70,7 +70,7 @@ impl Plan {
 
     /// The plan as a scenario file. `swarmlab run` replays it with the fingerprint of
     /// [`Plan::play`].
-    pub fn to_scenario(&self) -> String {
+    pub(crate) fn to_scenario(&self) -> String {
         self.play().saved().to_yaml()
     }
 

@@ -7,9 +7,9 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 
-use crate::base::collections::BTreeMap;
-use crate::base::ids::NodeId;
-use crate::state::model::{
+use swarmlab_core::internal::collections::BTreeMap;
+use swarmlab_core::internal::ids::NodeId;
+use swarmlab_core::internal::model::{
     Annotations, Availability, Certificate, Engine, GenericResource, Labels, Meta, Node,
     NodeDescription, NodeRole, NodeSpec, NodeState, NodeStatus, Platform, Plugin, Resources, Text,
 };
@@ -34,7 +34,7 @@ const PLUGINS: [(&str, &str); 5] = [
 ];
 
 /// A random node, usually READY and ACTIVE.
-pub fn node() -> impl Strategy<Value = Node> {
+pub(crate) fn node() -> impl Strategy<Value = Node> {
     let parts = (0..10_u8, spec(), state(), description());
     parts.prop_map(|(number, spec, state, description)| {
         let description = description.map(|mut description| {
@@ -61,7 +61,7 @@ pub fn node() -> impl Strategy<Value = Node> {
 }
 
 /// A number of random nodes. Hostnames are not unique.
-pub fn cluster(size: RangeInclusive<usize>) -> impl Strategy<Value = Vec<Node>> {
+pub(crate) fn cluster(size: RangeInclusive<usize>) -> impl Strategy<Value = Vec<Node>> {
     vec(node(), size)
 }
 

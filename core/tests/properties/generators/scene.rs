@@ -7,56 +7,56 @@ use proptest::prelude::*;
 
 use super::driver::Driver;
 use super::{cluster, describe, service};
-use crate::state::context::Settings;
-use crate::state::model::{Node, ServiceSpec, TaskState};
-use crate::swarm::Swarm;
+use swarmlab_core::internal::context::Settings;
+use swarmlab_core::internal::model::{Node, ServiceSpec, TaskState};
+use swarmlab_core::internal::swarm::Swarm;
 
 /// A cluster with placed and waiting tasks.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Scene {
+pub(crate) struct Scene {
     /// The nodes.
-    pub nodes: Vec<Node>,
+    pub(crate) nodes: Vec<Node>,
     /// The tasks of each service.
-    pub groups: Vec<TaskGroup>,
+    pub(crate) groups: Vec<TaskGroup>,
 }
 
 /// The tasks of one service.
 #[derive(Clone, PartialEq, Eq)]
-pub struct TaskGroup {
+pub(crate) struct TaskGroup {
     /// The service. Its replica count is ignored.
-    pub spec: ServiceSpec,
+    pub(crate) spec: ServiceSpec,
     /// Whether the tasks have a spec version. The scheduler places tasks without a version one by
     /// one.
-    pub has_version: bool,
+    pub(crate) has_version: bool,
     /// Tasks that already have a node.
-    pub standing: Vec<StandingTask>,
+    pub(crate) standing: Vec<StandingTask>,
     /// The number of tasks waiting for a node.
-    pub waiting: u64,
+    pub(crate) waiting: u64,
     /// The nodes of preassigned tasks, which wait to be confirmed.
-    pub preassigned: Vec<usize>,
+    pub(crate) preassigned: Vec<usize>,
     /// The recent task failures, as pairs of a node and the number of failures on it.
-    pub failures: Vec<(usize, u32)>,
+    pub(crate) failures: Vec<(usize, u32)>,
 }
 
 /// A task that was placed earlier. Nodes are given as in [`super::PlanStep`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct StandingTask {
+pub(crate) struct StandingTask {
     /// The index of the task's node.
-    pub node: usize,
+    pub(crate) node: usize,
     /// The state of the task.
-    pub state: TaskState,
+    pub(crate) state: TaskState,
     /// The desired state of the task.
-    pub desired_state: TaskState,
+    pub(crate) desired_state: TaskState,
 }
 
 /// Generates a [`Scene`]: up to 12 random nodes, with the placed and waiting tasks of one to four
 /// services.
-pub fn scene() -> impl Strategy<Value = Scene> {
+pub(crate) fn scene() -> impl Strategy<Value = Scene> {
     scene_with(cluster(0..=12), service())
 }
 
 /// Generates a [`Scene`] from the given strategies for nodes and services.
-pub fn scene_with(
+pub(crate) fn scene_with(
     nodes: impl Strategy<Value = Vec<Node>>,
     service: impl Strategy<Value = ServiceSpec>,
 ) -> impl Strategy<Value = Scene> {
@@ -113,7 +113,7 @@ fn standing_task() -> impl Strategy<Value = StandingTask> {
 impl Scene {
     /// Creates a swarm in this state. The leader knows the nodes and placed tasks; the waiting
     /// tasks are committed, but the components have not been notified yet.
-    pub fn stage(&self, settings: Settings) -> Swarm {
+    pub(crate) fn stage(&self, settings: Settings) -> Swarm {
         Driver::stage(self, settings).swarm
     }
 }
@@ -155,4 +155,24 @@ impl fmt::Debug for TaskGroup {
         }
         write!(f, "\n    {} tasks wait", self.waiting)
     }
+}
+
+#[test]
+fn a_scene_prints_reservations_without_rounding() {
+    use proptest::strategy::ValueTree as _;
+
+    let scenes = scene();
+    let mut scene = scenes
+        .new_tree(&mut proptest::test_runner::TestRunner::deterministic())
+        .expect("a scene")
+        .current();
+    let task = std::sync::Arc::make_mut(&mut scene.groups[0].spec.task);
+    task.resources.reservations.cpu_nano = 250_000_000;
+    task.resources.reservations.memory_bytes = 100 * 1024 * 1024;
+
+    let text = format!("{scene:?}");
+    assert!(
+        text.contains("reserving 0.25 cpu reserving 100 MiB"),
+        "{text}"
+    );
 }

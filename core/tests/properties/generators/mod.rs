@@ -5,20 +5,6 @@
 //! are created, scaled and removed, nodes fail and recover). All of them are plain data with a
 //! readable `Debug` output.
 //!
-//! ```
-//! use proptest::prelude::*;
-//! use swarmlab_core::lab::TaskState;
-//! use swarmlab_core::strategies;
-//! use swarmlab_core::values::Settings;
-//!
-//! proptest!(ProptestConfig::with_cases(16), |(plan in strategies::plan())| {
-//!     let swarm = strategies::run(&plan, Settings::default());
-//!     for task in swarm.kernel.store.tasks() {
-//!         prop_assert!(task.status.state != TaskState::Running || task.node_id.is_some());
-//!     }
-//! });
-//! ```
-//!
 //! [`operations`] generates operators' commands: updates with all settings, rollbacks, global
 //! services, jobs, and drains in between. [`Plan::play`] runs a plan with docker commands, and
 //! [`Plan::to_scenario`] writes it as a scenario that `swarmlab run` replays with the same
@@ -39,8 +25,8 @@ mod play;
 mod scene;
 mod service;
 
-pub use driver::{Driver, run};
-pub use node::{cluster, node};
-pub use plan::{Plan, PlanStep, operations, plan, plan_with};
-pub use scene::{Scene, StandingTask, TaskGroup, scene, scene_with};
-pub use service::{demanding_service, service};
+pub(crate) use driver::{Driver, run};
+pub(crate) use node::{cluster, node};
+pub(crate) use plan::{Plan, PlanStep, operations, plan, plan_with};
+pub(crate) use scene::{Scene, StandingTask, TaskGroup, scene, scene_with};
+pub(crate) use service::{demanding_service, service};

@@ -6,13 +6,13 @@ use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 
 use super::node::{CPU_STEP_NANO, MEMORY_STEP_BYTES, platform};
-use crate::base::time::SECOND;
-use crate::state::model::{
+use swarmlab_core::internal::model::{
     ContainerSpec, DriverConfig, EndpointSpec, FailureAction, GenericRequest, Mount, MountType,
     Placement, Platform, PortConfig, PortProtocol, PublishMode, ResourceAmounts,
     ResourceRequirements, RestartCondition, RestartPolicy, ServiceMode, ServiceSpec, TaskSpec,
     UpdateConfig, UpdateOrder,
 };
+use swarmlab_core::internal::time::SECOND;
 
 /// Constraints on all properties of random nodes, some with unusual case, and one with an unknown
 /// key.
@@ -45,13 +45,13 @@ const HOST_PORTS: [(PortProtocol, u32); 3] = [
 
 /// A random replicated service with few constraints, reservations or host ports. Its name is set
 /// when it is created.
-pub fn service() -> impl Strategy<Value = ServiceSpec> {
+pub(crate) fn service() -> impl Strategy<Value = ServiceSpec> {
     with_odds(0.25)
 }
 
 /// A random replicated service with many constraints, reservations and host ports, which often
 /// cannot be placed.
-pub fn demanding_service() -> impl Strategy<Value = ServiceSpec> {
+pub(crate) fn demanding_service() -> impl Strategy<Value = ServiceSpec> {
     with_odds(0.7)
 }
 

@@ -10,18 +10,18 @@ use std::sync::Arc;
 
 use super::plan::{Plan, PlanStep};
 use super::scene::{Scene, TaskGroup};
-use crate::base::ids::{NodeId, ServiceId, TaskId};
-use crate::base::kernel::World as _;
-use crate::base::time::{HOUR, MILLISECOND};
-use crate::manager::control;
-use crate::manager::orchestrator::task::new_task;
-use crate::state::context::Settings;
-use crate::state::model::{
+use swarmlab_core::internal::context::Settings;
+use swarmlab_core::internal::control;
+use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
+use swarmlab_core::internal::kernel::World as _;
+use swarmlab_core::internal::model::{
     Endpoint, JobIteration, JobStatus, Node, Service, ServiceMode, ServiceSpec, Task, TaskSpec,
     TaskState, Text, UpdateConfig,
 };
-use crate::state::store::Transaction;
-use crate::swarm::Swarm;
+use swarmlab_core::internal::orchestrator::task::new_task;
+use swarmlab_core::internal::store::Transaction;
+use swarmlab_core::internal::swarm::Swarm;
+use swarmlab_core::internal::time::{HOUR, MILLISECOND};
 
 const MESSAGE_PENDING: Text = Text::constant("pending task scheduling");
 const MESSAGE_FAILED: Text = Text::constant("failed");
@@ -29,14 +29,14 @@ const ERROR_FAILED: Text = Text::constant("task: non-zero exit (1)");
 
 /// A swarm to which steps can be applied.
 #[derive(Clone, Debug)]
-pub struct Driver {
+pub(crate) struct Driver {
     /// The swarm.
-    pub swarm: Swarm,
+    pub(crate) swarm: Swarm,
     services_created: u32,
 }
 
 /// Applies a whole plan to a new swarm and runs it until it is idle.
-pub fn run(plan: &Plan, settings: Settings) -> Swarm {
+pub(crate) fn run(plan: &Plan, settings: Settings) -> Swarm {
     let mut driver = Driver::new(&plan.nodes, settings);
     for step in &plan.steps {
         driver.apply(step);
@@ -47,7 +47,7 @@ pub fn run(plan: &Plan, settings: Settings) -> Swarm {
 
 impl Driver {
     /// A new swarm with these nodes.
-    pub fn new(nodes: &[Node], settings: Settings) -> Self {
+    pub(crate) fn new(nodes: &[Node], settings: Settings) -> Self {
         let mut driver = Self {
             swarm: Swarm::new(settings),
             services_created: 0,
@@ -63,7 +63,7 @@ impl Driver {
 
     /// Applies a step, and lets the components react. The indexes of services, nodes and tasks wrap
     /// around, and a step is skipped if there are none.
-    pub fn apply(&mut self, step: &PlanStep) {
+    pub(crate) fn apply(&mut self, step: &PlanStep) {
         match step {
             PlanStep::Create(spec) => {
                 let service = self.create_service(spec);
@@ -104,7 +104,7 @@ impl Driver {
     }
 
     /// Runs until the swarm is idle.
-    pub fn finish(&mut self) {
+    pub(crate) fn finish(&mut self) {
         loop {
             let limit = self.swarm.now() + HOUR;
             let is_idle = self.swarm.run_until_idle(limit);

@@ -8,7 +8,7 @@ use proptest::sample::select;
 
 use super::node::{availability, cluster, label, node, state};
 use super::{command, describe, service};
-use crate::state::model::{Availability, Node, NodeState, ServiceSpec, UpdateConfig};
+use swarmlab_core::internal::model::{Availability, Node, NodeState, ServiceSpec, UpdateConfig};
 
 /// The images used by [`operations`]: two that run forever, one that fails, one that becomes
 /// healthy late, and one that ignores SIGTERM.
@@ -22,18 +22,18 @@ pub(super) const IMAGES: [(&str, &str); 5] = [
 
 /// An initial cluster and the steps applied to it.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Plan {
+pub(crate) struct Plan {
     /// The initial nodes.
-    pub nodes: Vec<Node>,
+    pub(crate) nodes: Vec<Node>,
     /// The steps, in order.
-    pub steps: Vec<PlanStep>,
+    pub(crate) steps: Vec<PlanStep>,
 }
 
 /// A step of a plan. Nodes, services and tasks are given as an index into those that currently
 /// exist, oldest first, wrapping around at the end; if there are none, the step does nothing. So a
 /// plan stays valid if any part of it is removed.
 #[derive(Clone, PartialEq, Eq)]
-pub enum PlanStep {
+pub(crate) enum PlanStep {
     /// Creates a service.
     Create(ServiceSpec),
     /// Scales a service.
@@ -105,12 +105,12 @@ pub enum PlanStep {
 }
 
 /// Generates a [`Plan`] with up to 12 random nodes and up to 20 random steps.
-pub fn plan() -> impl Strategy<Value = Plan> {
+pub(crate) fn plan() -> impl Strategy<Value = Plan> {
     plan_with(cluster(0..=12), service())
 }
 
 /// A plan with given strategies for the initial nodes and for services.
-pub fn plan_with(
+pub(crate) fn plan_with(
     nodes: impl Strategy<Value = Vec<Node>>,
     service: impl Strategy<Value = ServiceSpec> + 'static,
 ) -> impl Strategy<Value = Plan> {
@@ -119,7 +119,7 @@ pub fn plan_with(
 
 /// A plan with operators' commands: updates with all settings, rollbacks, global services and jobs,
 /// with drains and failures in between. Its services fit on most nodes.
-pub fn operations() -> impl Strategy<Value = Plan> {
+pub(crate) fn operations() -> impl Strategy<Value = Plan> {
     let creations = vec(service::any_mode().prop_map(PlanStep::Create), 1..=3);
     let steps = vec(step(service::any_mode()), 0..=8);
     let mostly_operation = prop_oneof![3 => operation(), 1 => step(service::any_mode())];

@@ -2,13 +2,13 @@
 
 use std::fmt::Write as _;
 
-use crate::base::time::format_duration;
-use crate::base::units::Cpus;
-use crate::shell::quoted;
-use crate::state::model::{
+use swarmlab_core::internal::model::{
     MountType, PublishMode, ResourceAmounts, RestartPolicy, ServiceMode, ServiceSpec, TaskSpec,
     UpdateConfig,
 };
+use swarmlab_core::internal::shell::quoted;
+use swarmlab_core::internal::time::format_duration;
+use swarmlab_core::internal::units::Cpus;
 
 /// `docker service create` with flags for all settings of a random service except platforms, which
 /// docker takes from the image.
