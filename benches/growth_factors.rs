@@ -18,7 +18,7 @@ use cpu_time::ThreadTime;
 use swarmlab_benches::imported_cluster;
 use swarmlab_core::internal::maintenance::{MaintenanceOptions, Order, Rehearsal};
 use swarmlab_core::internal::plan::{Deployment, PlanOptions, SettledCluster};
-use swarmlab_core::internal::simulation::{Options, RunOptions, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::internal::sizing::{self, Lose, ResizableCluster};
 use swarmlab_core::scenario::ParsedScenario;
 
@@ -373,11 +373,9 @@ fn row_at(second: usize, count: usize, line: impl Fn(usize) -> String) -> String
 }
 
 fn run(scenario: &ParsedScenario) {
-    let options = Options {
-        forget_past: true,
-        ..Options::default()
-    };
-    Simulation::start(scenario, &options.into())
+    let mut options = RunOptions::default();
+    options.forget_past = true;
+    Simulation::start(scenario, &options)
         .expect("a valid scenario")
         .run_to_end();
 }

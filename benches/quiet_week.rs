@@ -8,7 +8,7 @@ use std::hint::black_box;
 use criterion::{Criterion, criterion_group, criterion_main};
 // Links the allocator of the program.
 use swarmlab_benches as _;
-use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::internal::time::{DAY, SimTime};
 use swarmlab_core::scenario::ParsedScenario;
 
@@ -20,8 +20,8 @@ fn quiet_week(criterion: &mut Criterion) {
     group.sample_size(10);
     group.bench_function("7 managers, 1000 workers", |bencher| {
         bencher.iter(|| {
-            let options = Options::default();
-            let mut run = Simulation::start(&scenario, &options.into()).expect("a valid scenario");
+            let options = RunOptions::default();
+            let mut run = Simulation::start(&scenario, &options).expect("a valid scenario");
             run.run_until(SimTime(7 * DAY));
             black_box(run.fingerprint())
         });

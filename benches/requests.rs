@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 // Links the allocator of the program.
 use swarmlab_benches as _;
-use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::scenario::ParsedScenario;
 
@@ -24,11 +24,9 @@ fn ready(nodes: u32, arrivals: &str) -> Simulation {
         nodes - 1
     );
     let (scenario, _) = ParsedScenario::parse(&text).expect("a scenario");
-    let options = Options {
-        forget_past: true,
-        ..Options::default()
-    };
-    let mut run = Simulation::start(&scenario, &options.into()).expect("a valid scenario");
+    let mut options = RunOptions::default();
+    options.forget_past = true;
+    let mut run = Simulation::start(&scenario, &options).expect("a valid scenario");
     run.run_until(SimTime::from_secs(9));
     run
 }

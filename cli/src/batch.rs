@@ -57,7 +57,7 @@ pub(crate) fn parse_varied(
     varied: &[Setting],
     color: Color,
 ) -> io::Result<Option<(BatchInput, ParsedScenario)>> {
-    let settings = input::settings(overrides);
+    let settings = overrides.changes();
     let parsed = parse_or_retry_varied(&text, &settings, varied, path)?;
 
     if parsed.is_err() && is_stack_file(&text) == Some(true) {

@@ -4,7 +4,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::internal::import::{InspectOutput, import_cluster};
+use swarmlab_core::internal::import::{InspectOutput, import};
 use swarmlab_core::internal::report::document::{Document, FileLocation};
 use swarmlab_core::scenario::ParsedScenario;
 
@@ -65,7 +65,7 @@ pub(crate) fn imported(
         .iter()
         .map(|(_, text)| InspectOutput { text })
         .collect();
-    let imported = import_cluster(&inputs, redact);
+    let imported = import(&inputs, redact);
 
     for ((name, text), diagnostics) in sources.iter().zip(&imported.diagnostics) {
         input::eprint_diagnostics(diagnostics, text, name, color);

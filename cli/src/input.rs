@@ -10,9 +10,9 @@ use std::sync::{Mutex, PoisonError};
 use swarmlab_core::internal::course::Exercise;
 use swarmlab_core::internal::diagnostic::Diagnostics;
 use swarmlab_core::internal::explore::batch::{self, Invalid};
-use swarmlab_core::internal::scenario::{ParsedScenario, Scenario, Setting};
+use swarmlab_core::internal::scenario::{ParsedScenario, Setting};
 use swarmlab_core::internal::shell::quoted;
-use swarmlab_core::internal::simulation::{Budget, Options, RunOptions};
+use swarmlab_core::internal::simulation::{Budget, RunOptions};
 use swarmlab_core::internal::time::format_duration;
 
 use crate::args::{Color, DockerVersion, Overrides};
@@ -53,7 +53,7 @@ pub(crate) enum HistoryRetention {
 impl HistoryRetention {
     /// The options of a run that needs this much.
     pub(crate) fn options(self, overrides: &Overrides, budget: Budget) -> RunOptions {
-        let mut options = RunOptions::from(options(overrides));
+        let mut options = options(overrides);
         options.forget_past = self == Self::Forgotten;
         options.budget = budget;
         options
@@ -76,7 +76,7 @@ pub(crate) fn parse(text: &str, name: &str, color: Color) -> Option<ParsedScenar
 
 /// Adds the files that a scenario's commands read, looked up next to the scenario. A missing file
 /// makes its command fail.
-pub(crate) fn bring_files(scenario: &mut Scenario, path: &Path) -> io::Result<()> {
+pub(crate) fn bring_files(scenario: &mut ParsedScenario, path: &Path) -> io::Result<()> {
     let brought = loader().beside(path).bring(scenario);
     brought.map_err(|why| io::Error::other(format!("{}: {}", path.display(), why.for_program())))
 }
@@ -128,26 +128,12 @@ pub(crate) fn exercise(path: &Path, color: Color) -> io::Result<Option<Exercise>
 }
 
 /// Converts the overrides of the command line into simulation options.
-pub(crate) fn options(overrides: &Overrides) -> Options {
-    let ties = overrides.ties.and_then(|ties| {
-        let (option, _setting) = swarmlab_core::internal::scenario::tie_override(ties.rule());
-        option
-    });
-    Options {
-        seed: overrides.seed,
-        ties,
-        until: overrides.until,
-        ..Options::default()
-    }
-}
-
-/// Returns the overrides of the command line that [`options`] has no place for.
-pub(crate) fn settings(overrides: &Overrides) -> Vec<Setting> {
-    let ties = overrides.ties.and_then(|ties| {
-        let (_option, setting) = swarmlab_core::internal::scenario::tie_override(ties.rule());
-        setting
-    });
-    overrides.changes().into_iter().chain(ties).collect()
+pub(crate) fn options(overrides: &Overrides) -> RunOptions {
+    let mut options = RunOptions::default();
+    options.seed = overrides.seed;
+    options.ties = overrides.ties.map(crate::args::Ties::rule);
+    options.until = overrides.until;
+    options
 }
 
 /// Warns if `--engine` changes no node of a cluster.

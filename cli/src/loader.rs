@@ -7,7 +7,7 @@
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::internal::scenario::Scenario;
+use swarmlab_core::internal::scenario::ParsedScenario;
 use swarmlab_core::internal::shell::{file_text, quoted};
 use swarmlab_core::internal::simulation::bring_files;
 
@@ -125,7 +125,7 @@ impl Loader {
     }
 
     /// Gives a scenario the files that its commands read. A missing file makes its command fail.
-    pub fn bring(&self, scenario: &mut Scenario) -> Result<(), Refusal> {
+    pub fn bring(&self, scenario: &mut ParsedScenario) -> Result<(), Refusal> {
         let mut refusal = None;
         bring_files(scenario, |name| {
             self.read(name).unwrap_or_else(|why| {

@@ -175,7 +175,7 @@ impl RunInput {
             if let Ok(mut variant) = self.batch.parse(&[setting]) {
                 input::bring_files(&mut variant, &self.path)?;
                 mask::update(|values| values.add_scenario(&variant));
-                self.batch.files = variant.scenario.files;
+                self.batch.files = variant.files;
             }
         }
         Ok(())

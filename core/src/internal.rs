@@ -41,7 +41,7 @@ pub mod cause {
 
 pub mod chance {
     pub use crate::state::chance::{
-        Choice, ChoiceKind, ChoiceList, ChoiceMade, ChoiceOptions, ChoiceValue, Race, TieRule,
+        Choice, ChoiceKind, ChoiceList, ChoiceMade, ChoiceOptions, ChoiceValue, Race, Ties,
     };
 }
 
@@ -63,7 +63,7 @@ pub mod constraint {
 pub mod context {
     pub use crate::state::context::{
         Choices, Components, Context, Event, RaftStep, Record, RecordKind, Settings, StartFailure,
-        TaskChoice, Ties,
+        TaskChoice,
     };
 }
 
@@ -215,8 +215,8 @@ pub mod ids {
 
 pub mod import {
     pub use crate::tools::import::{
-        EarlierImport, ImportSummary, ImportView, InspectOutput, import, import_cluster,
-        may_hold_secrets, shows_credentials, unnamed_networks,
+        EarlierImport, ImportSummary, ImportView, InspectOutput, import, may_hold_secrets,
+        shows_credentials, unnamed_networks,
     };
 }
 
@@ -405,9 +405,8 @@ pub mod report {
 
     pub mod why {
         pub use crate::run::report::why::{
-            AnyExplanation, ExplanationView, NodeExplanation, ServiceExplanation, WhyWithCauses,
-            ask, ask_about, ask_with_causes, assumptions, explainable_names, render,
-            unplayed_parts,
+            AnyExplanation, ExplanationView, NodeExplanation, ServiceExplanation, Why, ask,
+            ask_about, assumptions, explainable_names, unplayed_parts,
         };
     }
 }
@@ -422,8 +421,7 @@ pub mod rng {
 
 pub mod scenario {
     pub use crate::run::scenario::{
-        Action, NODE_COUNT_MAX, NodeGrouping, NodeSetup, ParsedScenario, Scenario, Setting,
-        default_address, tie_override,
+        Action, NODE_COUNT_MAX, NodeGrouping, NodeSetup, ParsedScenario, Setting, default_address,
     };
 }
 
@@ -456,8 +454,7 @@ pub mod shell {
 
 pub mod simulation {
     pub use crate::run::simulation::{
-        Budget, End, ExpectationOutcome, Options, RunOptions, Simulation, TerminalInput,
-        bring_files,
+        Budget, End, ExpectationOutcome, RunOptions, Simulation, TerminalInput, bring_files,
     };
 }
 

@@ -27,7 +27,7 @@ pub use crate::run::report::verdict::{
     BugExposure, Certainty, CertaintyKind, DecidingBug, DecidingRace, Odds, SnapshotDate,
 };
 pub use crate::run::report::why::{
-    NodeExplanation, PlacementEvent, PlacementEventKind, ServiceExplanation, Why, WhyWithCauses,
+    NodeExplanation, PlacementEvent, PlacementEventKind, ServiceExplanation, Why,
 };
 pub use crate::state::message::Message;
 pub use crate::tools::explore::findings::{Finding, WayOdds};

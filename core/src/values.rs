@@ -16,6 +16,6 @@ pub use crate::base::mask::ValueMask;
 pub use crate::base::time::SimTime;
 pub use crate::base::units::{Bytes, Cpus, Duration};
 pub use crate::run::report::accepted::AcceptedFindings;
-pub use crate::state::chance::{ChoiceList, ChoiceMade, TieRule};
-pub use crate::state::context::{Record, RecordKind, Ties};
+pub use crate::state::chance::{ChoiceList, ChoiceMade, Ties};
+pub use crate::state::context::{Record, RecordKind};
 pub use crate::swarm::Swarm;

@@ -9,15 +9,15 @@ use std::time::Duration;
 use pyo3::prelude::*;
 use serde::Deserialize;
 use swarmlab::loader::Loader;
-use swarmlab_core::internal::chance::TieRule;
 use swarmlab_core::internal::diagnostic::Diagnostics;
 use swarmlab_core::internal::explore::batch::{self, BatchInput};
 use swarmlab_core::internal::mask::ValueMask;
-use swarmlab_core::internal::scenario::{ParsedScenario, Scenario, Setting};
-use swarmlab_core::internal::simulation::{Budget, Options, RunOptions};
+use swarmlab_core::internal::scenario::{ParsedScenario, Setting};
+use swarmlab_core::internal::simulation::{Budget, RunOptions};
 use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::lab;
 use swarmlab_core::model::NodeRole;
+use swarmlab_core::values::Ties;
 
 use crate::choices::{self, OpenChance};
 use crate::property::{self, PropertyFields};
@@ -68,25 +68,18 @@ impl Lab {
         let Source { text, name, .. } = source;
         let loader = files::loader(source.directory.as_deref(), &source.allow_read);
 
-        // A tie rule that the options have no place for becomes a setting.
-        let tie_rule = source.ties.map(parse_tie_rule).transpose()?;
-        let (ties, ties_setting) = tie_rule
-            .map(swarmlab_core::internal::scenario::tie_override)
-            .unwrap_or_default();
+        let ties = source.ties.map(parse_tie_rule).transpose()?;
         let settings: Vec<Setting> = source
             .settings
             .into_iter()
             .map(|(name, value)| Setting { name, value })
-            .chain(ties_setting)
             .collect();
 
         let until_ns = source.until.as_deref().map(error::duration_ns);
-        let options = Options {
-            seed: source.seed,
-            ties,
-            until: until_ns.transpose()?.map(SimTime),
-            ..Options::default()
-        };
+        let mut options = RunOptions::default();
+        options.seed = source.seed;
+        options.ties = ties;
+        options.until = until_ns.transpose()?.map(SimTime);
 
         let lasting_ns = source
             .lasting
@@ -347,8 +340,8 @@ fn take_as_properties(scenario: &mut ParsedScenario, indices: &[usize]) -> Vec<l
     properties
 }
 
-fn parse_tie_rule(name: String) -> PyResult<TieRule> {
-    TieRule::deserialize(serde_json::Value::String(name)).map_err(error::of_value)
+fn parse_tie_rule(name: String) -> PyResult<Ties> {
+    Ties::deserialize(serde_json::Value::String(name)).map_err(error::of_value)
 }
 
 /// Parses a scenario, and returns it with its warnings. A file that the scenario does not contain
@@ -362,7 +355,7 @@ fn load_scenario(
 ) -> PyResult<(ParsedScenario, Diagnostics)> {
     // The callback of `batch::load` cannot return an error.
     let refusal = RefCell::new(None);
-    let add_files = |scenario: &mut Scenario| {
+    let add_files = |scenario: &mut ParsedScenario| {
         for (file, content) in given_files.clone() {
             scenario.files.entry(file).or_insert(content);
         }

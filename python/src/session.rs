@@ -129,9 +129,7 @@ impl Session {
     }
 
     fn explain(&self, py: Python<'_>, task: &str) -> PyResult<String> {
-        self.with(py, |session| {
-            Ok(session.explain_with_causes(task)?.to_string())
-        })
+        self.with(py, |session| Ok(session.explain(task)?.to_string()))
     }
 
     fn explain_service(&self, py: Python<'_>, service: &str) -> PyResult<String> {

@@ -11,7 +11,7 @@ use crate::to_json;
 /// Imports the output of `docker inspect`, given as the JSON of an array of `[name, text]`. Returns
 /// the JSON of an `ImportView`.
 #[wasm_bindgen(js_name = importCluster)]
-pub fn import_cluster(sources: &str, redact: bool) -> Result<String, JsError> {
+pub fn import(sources: &str, redact: bool) -> Result<String, JsError> {
     let sources: Vec<(String, String)> = serde_json::from_str(sources)?;
     Ok(to_json(&ImportView::of(&sources, redact)))
 }

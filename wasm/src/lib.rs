@@ -20,7 +20,7 @@ use swarmlab_core::internal::availability::running;
 use swarmlab_core::internal::diagnostic::Diagnostics;
 use swarmlab_core::internal::report::why;
 use swarmlab_core::internal::report::{timeline, traffic};
-use swarmlab_core::internal::simulation::{self, Options};
+use swarmlab_core::internal::simulation::{self, RunOptions};
 use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::lab::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
@@ -42,11 +42,9 @@ impl Simulation {
     #[wasm_bindgen(constructor)]
     pub fn new(yaml: &str, seed: Option<u64>) -> Result<Self, JsError> {
         let scenario = parse_scenario(yaml)?;
-        let options = Options {
-            seed,
-            ..Options::default()
-        };
-        let simulation = simulation::Simulation::start(&scenario, &options.into())
+        let mut options = RunOptions::default();
+        options.seed = seed;
+        let simulation = simulation::Simulation::start(&scenario, &options)
             .map_err(|why| scenario_error(yaml, &why))?;
         Ok(Self {
             scenario,
@@ -123,7 +121,7 @@ impl Simulation {
     /// service was down. `undefined` if there is no such task, or if the scheduler has not decided
     /// about it.
     pub fn explain(&self, task: &str) -> Option<String> {
-        let answer = why::ask_with_causes(&self.simulation, task).ok()?;
+        let answer = why::ask(&self.simulation, task).ok()?;
         answer.reason.is_some().then(|| answer.to_string())
     }
 }

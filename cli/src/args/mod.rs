@@ -32,12 +32,12 @@ mod sweep;
 use std::path::PathBuf;
 
 use clap::{Args, CommandFactory as _, Parser, Subcommand, ValueEnum};
-use swarmlab_core::internal::chance::TieRule;
 use swarmlab_core::internal::engine::{Image, Serving};
-use swarmlab_core::internal::scenario::{NODE_COUNT_MAX, Scenario, Setting};
+use swarmlab_core::internal::scenario::{NODE_COUNT_MAX, ParsedScenario, Setting};
 use swarmlab_core::internal::time::{SimTime, parse_duration};
 use swarmlab_core::internal::units::{Bytes, Duration};
 use swarmlab_core::simulation::Budget;
+use swarmlab_core::values;
 
 pub(crate) use check::{Check, CheckFormat};
 pub(crate) use compare::Compare;
@@ -280,16 +280,16 @@ pub(crate) enum Ties {
 }
 
 impl Ties {
-    pub(crate) const fn rule(self) -> TieRule {
+    pub(crate) const fn rule(self) -> values::Ties {
         match self {
-            Self::ByName => TieRule::ByName,
-            Self::Seeded => TieRule::Seeded,
-            Self::Realistic => TieRule::Realistic,
+            Self::ByName => values::Ties::ByName,
+            Self::Seeded => values::Ties::Seeded,
+            Self::Realistic => values::Ties::Realistic,
         }
     }
 
     /// Returns the value of `--ties` that selects a rule.
-    pub(crate) fn of(rule: TieRule) -> Option<Self> {
+    pub(crate) fn of(rule: values::Ties) -> Option<Self> {
         Self::value_variants()
             .iter()
             .copied()
@@ -311,7 +311,7 @@ pub(crate) struct Images {
 
 impl Images {
     /// Describes these images in a scenario.
-    pub(crate) fn set_as_defaults_of(&self, scenario: &mut Scenario) {
+    pub(crate) fn set_as_defaults_of(&self, scenario: &mut ParsedScenario) {
         if self.image_size.is_some() || self.start_time.is_some() {
             let image = Image {
                 size: self.image_size,

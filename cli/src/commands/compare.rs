@@ -286,9 +286,6 @@ fn option_per_run<T: Copy>(given: &[T], is_for_b: bool) -> Option<Both<Option<T>
 
 fn overridden(mut scenario: ParsedScenario, overrides: &Overrides) -> ParsedScenario {
     RunOptions::from(input::options(overrides)).put_into(&mut scenario);
-    if let Some(ties) = overrides.ties {
-        scenario.set_tie_rule(ties.rule());
-    }
     // One scenario may have literally what the other has in a variable.
     scenario.set_mask(mask::current());
     scenario

@@ -82,6 +82,6 @@ fn write_missing_samples(folder: &Path, list: &mut String) -> io::Result<()> {
 
 fn title(name: &str) -> String {
     let scenario = find(name).and_then(|text| ParsedScenario::parse(text).ok());
-    let title = scenario.and_then(|(parsed, _)| parsed.scenario.title);
+    let title = scenario.and_then(|(parsed, _)| parsed.title);
     title.unwrap_or_default()
 }

@@ -42,9 +42,7 @@ pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
     use swarmlab_core::internal::project::ProjectFacts;
     use swarmlab_core::internal::project::lint::LintReport;
     use swarmlab_core::internal::report::schema;
-    use swarmlab_core::internal::report::why::{
-        NodeExplanation, ServiceExplanation, WhyWithCauses,
-    };
+    use swarmlab_core::internal::report::why::{NodeExplanation, ServiceExplanation, Why};
     use swarmlab_core::internal::sizing::Sizing;
     use swarmlab_core::scenario;
 
@@ -69,7 +67,7 @@ pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
         ("sweep", schema::of::<sweep::Record<'_>>("swarmlab sweep")),
         (
             "explain",
-            schema::of::<explain::Record<'_, WhyWithCauses>>("swarmlab explain"),
+            schema::of::<explain::Record<'_, Why>>("swarmlab explain"),
         ),
         (
             "explain-service",

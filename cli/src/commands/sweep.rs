@@ -267,7 +267,7 @@ fn rerun_command(
     }
     // With `--seeds`, a sweep draws the ties that a plain run would break by name.
     if arguments.seeds.is_some() && overrides.ties.is_none() {
-        overrides.ties = variant.and_then(|it| args::Ties::of(it.tie_rule_for_odds()));
+        overrides.ties = variant.and_then(|it| args::Ties::of(it.ties.for_odds()));
     }
 
     let line = input::rerun_command(

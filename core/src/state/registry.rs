@@ -85,17 +85,12 @@ pub(crate) fn has_health_check(settings: &Settings, spec: &TaskSpec) -> bool {
 /// scenario asks for that.
 pub(crate) fn image_of<'s>(settings: &'s Settings, spec: &TaskSpec) -> Option<&'s Image> {
     let declared = declared_image(settings, spec.container.origin());
-    if !uses_well_known(settings) || declared.is_some_and(Image::describes_process) {
+    if !settings.uses_well_known_images || declared.is_some_and(Image::describes_process) {
         return declared;
     }
     WellKnownImage::of(spec.container.origin())
         .and_then(|image| image.typical(&spec.container))
         .or(declared)
-}
-
-/// Whether the scenario has `well_known_images: true`.
-pub(crate) fn uses_well_known(settings: &Settings) -> bool {
-    settings.uses_well_known_images()
 }
 
 /// Whether the scenario has an entry for the name or the repository of an image.
@@ -219,7 +214,7 @@ pub(crate) fn tips(context: &Context, service: &Service) -> Vec<Message> {
     }
 
     if tips.is_empty()
-        && uses_well_known(&context.settings)
+        && context.settings.uses_well_known_images
         && container.mounts.is_empty()
         && let Some(image) = WellKnownImage::of(container.origin())
         && let Some(path) = image.data_path(container)
@@ -255,11 +250,11 @@ fn declaration<'s>(settings: &'s Settings, reference: &str) -> Option<(&'s Strin
 
 /// Returns the memory that a container uses, if the scenario states it for the container's image.
 pub(crate) fn memory_of(context: &Context, spec: &TaskSpec) -> Option<ImageMemory> {
-    if context.image_memory.is_empty() {
+    if !context.tracks_memory {
         return None;
     }
-    let (key, _) = declaration(&context.settings, spec.container.origin())?;
-    context.image_memory.get(key).copied()
+    let (_, image) = declaration(&context.settings, spec.container.origin())?;
+    image.memory.is_stated().then_some(image.memory)
 }
 
 /// Whether the registry at a host refuses connections: an event has stopped it, or it runs in the

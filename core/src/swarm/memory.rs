@@ -136,20 +136,22 @@ pub(crate) fn oom_bonus_bytes(spec: &TaskSpec, node_bytes: u64) -> Option<i128> 
 }
 
 impl Swarm {
-    /// Lets the containers of images use memory. Call it before the swarm has any nodes.
-    pub(crate) fn set_image_memory(&mut self, images: FlatMap<String, ImageMemory>) {
-        if !images.is_empty() {
+    /// Lets containers use the memory that their images state. Call it before the swarm has any
+    /// nodes.
+    pub(crate) fn track_memory(&mut self) {
+        let mut images = self.kernel.settings.images.values();
+        self.kernel.tracks_memory = images.any(|it| it.memory.is_stated());
+        if self.kernel.tracks_memory {
             self.agents.unweighed = Some(Vec::new());
             self.agents.standalones.unweighed = Some(Vec::new());
         }
-        self.kernel.image_memory = Arc::new(images);
     }
 
     /// Follows the changes of containers, and kills those for which there is no memory. Returns
     /// whether it has killed any.
     #[inline]
     pub(crate) fn enforce_memory(&mut self) -> bool {
-        !self.kernel.image_memory.is_empty() && self.update_ledger()
+        self.kernel.tracks_memory && self.update_ledger()
     }
 
     /// Returns what the containers of a node use, as far as their images state that.

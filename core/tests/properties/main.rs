@@ -15,7 +15,8 @@ mod scheduler;
 mod search;
 
 use proptest::prelude::*;
-use swarmlab_core::internal::context::{Components, Settings, Ties};
+use swarmlab_core::internal::context::{Components, Settings};
+use swarmlab_core::values::Ties;
 
 /// A short run still has this many cases, unless the full run has fewer.
 const SHORT_CASE_COUNT_MIN: u32 = 24;

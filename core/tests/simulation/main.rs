@@ -16,16 +16,16 @@ mod what_if;
 
 use std::time::Duration;
 
-use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::lab::{Lab, Outcome, Session, Verdict};
 use swarmlab_core::scenario::ParsedScenario;
 
 /// Parses a scenario and starts its simulation. Panics with the diagnostics if either fails.
-fn simulation(text: &str, options: Options) -> (ParsedScenario, Simulation) {
+fn simulation(text: &str, options: RunOptions) -> (ParsedScenario, Simulation) {
     let (scenario, _) = ParsedScenario::parse(text).unwrap_or_else(|mistakes| {
         panic!("{}", mistakes.render(text, "test.yaml", false));
     });
-    let simulation = Simulation::start(&scenario, &options.into()).unwrap_or_else(|mistakes| {
+    let simulation = Simulation::start(&scenario, &options).unwrap_or_else(|mistakes| {
         panic!("{}", mistakes.render(text, "test.yaml", false));
     });
     (scenario, simulation)
@@ -40,8 +40,8 @@ struct Played {
 impl Played {
     /// Runs a scenario for its verdict, and advances a session to the end of that run.
     fn of(text: &str) -> Self {
-        let (scenario, _) = simulation(text, Options::default());
-        let outcome = Outcome::of_run(&scenario, &Options::default().into()).expect("a run");
+        let (scenario, _) = simulation(text, RunOptions::default());
+        let outcome = Outcome::of_run(&scenario, &RunOptions::default()).expect("a run");
 
         let mut session = Lab::new(scenario).start().expect("a session");
         session.advance(Duration::from_nanos(outcome.ended_at_ns.0));

@@ -180,7 +180,7 @@ fn import_snapshot(real: &Recorded, objects: &[Value]) -> Option<ParsedScenario>
     }
 
     let inputs: Vec<_> = texts.iter().map(|text| InspectOutput { text }).collect();
-    let text = ParsedScenario::from(import(&inputs, false).scenario?).to_yaml();
+    let text = import(&inputs, false).scenario?.to_yaml();
     let (scenario, _) = ParsedScenario::parse(&text).ok()?;
     Some(scenario)
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 use swarmlab_core::internal::report::traffic;
-use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::scenario::ParsedScenario;
 
 use super::{Difference, Report, Source, Verdict};
@@ -89,12 +89,10 @@ fn play(text: &str) -> Result<BTreeMap<String, Vec<u64>>, String> {
     let (scenario, _) = ParsedScenario::parse(text).map_err(|it| it.to_string())?;
     let mut failed: BTreeMap<String, Vec<u64>> = BTreeMap::new();
     for seed in 1..=SEED_COUNT {
-        let options = Options {
-            seed: Some(seed),
-            forget_past: true,
-            ..Options::default()
-        };
-        let mut run = Simulation::start(&scenario, &options.into()).map_err(|it| it.to_string())?;
+        let mut options = RunOptions::default();
+        options.seed = Some(seed);
+        options.forget_past = true;
+        let mut run = Simulation::start(&scenario, &options).map_err(|it| it.to_string())?;
         run.run_to_end();
         if let Some(problem) = swarmlab_core::internal::report::problems::of(&run, &[]).first() {
             return Err(problem.to_string());

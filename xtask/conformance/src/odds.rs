@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Context as _;
 use serde::Deserialize;
-use swarmlab_core::internal::chance::{ChoiceList, TieRule};
+use swarmlab_core::internal::chance::{ChoiceList, Ties};
 use swarmlab_core::internal::ids::{IdTexts, NodeId};
 use swarmlab_core::internal::time::{MILLISECOND, MINUTE, SECOND, SimTime};
 use swarmlab_core::scenario::ParsedScenario;
@@ -67,14 +67,14 @@ pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
         report.judge_all(
             &recorded,
             |it| (file.to_owned(), &it.name),
-            |it| judge(it, TieRule::Realistic),
+            |it| judge(it, Ties::Realistic),
         );
     }
     Ok(())
 }
 
 /// Compares the recorded counts with those of the model under a rule for ties.
-pub fn judge(recorded: &RecordedOdds, rule: TieRule) -> Verdict {
+pub fn judge(recorded: &RecordedOdds, rule: Ties) -> Verdict {
     let actual = match misfit(recorded, rule) {
         Ok(None) => return Verdict::Agree,
         Ok(Some(counts)) => format!("{counts:?}"),
@@ -88,11 +88,11 @@ pub fn judge(recorded: &RecordedOdds, rule: TieRule) -> Verdict {
 }
 
 /// Returns the counts of the model if they do not fit.
-fn misfit(recorded: &RecordedOdds, rule: TieRule) -> anyhow::Result<Option<OutcomeCounts>> {
+fn misfit(recorded: &RecordedOdds, rule: Ties) -> anyhow::Result<Option<OutcomeCounts>> {
     let (mut scenario, _) = ParsedScenario::parse(&recorded.scenario)
         .ok()
         .context("the scenario is not valid")?;
-    scenario.set_tie_rule(rule);
+    scenario.ties = rule;
     let is_large = scenario.nodes.len() > SMALL_NODE_COUNT_MAX;
     let swarm_count = if is_large { SWARM_COUNT } else { 1 };
     let seeds = (1..=SEED_MAX).filter(|&seed| gives_id_order(seed, &scenario, &recorded.by_id));

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use swarmlab_core::internal::context::{Components, Settings, Ties};
+use swarmlab_core::internal::context::{Components, Settings};
 use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
 use swarmlab_core::internal::model::{
     Annotations, Endpoint, Network, NetworkAttachment, NetworkSpec, Node, NodeDescription,
@@ -10,6 +10,7 @@ use swarmlab_core::internal::model::{
     Task, TaskSpec, TaskState, TaskStatus, Text, Version,
 };
 use swarmlab_core::internal::time::SimTime;
+use swarmlab_core::values::Ties;
 
 /// The message that the allocator writes when a task is ready to be scheduled.
 const MESSAGE_PENDING: Text = Text::constant("pending task scheduling");

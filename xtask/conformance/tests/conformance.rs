@@ -7,7 +7,7 @@ use swarmlab_conformance::random::recording::{RandomRun, RandomStep};
 use swarmlab_conformance::{
     Source, Verdict, days, deployments, failures, mesh, odds, placement, random, run,
 };
-use swarmlab_core::internal::chance::TieRule;
+use swarmlab_core::values::Ties;
 
 #[test]
 fn the_counts_and_the_page_are_current() {
@@ -111,7 +111,7 @@ fn equal_odds_for_every_order_are_noticed() {
     let all: Vec<odds::RecordedOdds> = Source::own().lines("odds").expect("readable data");
     let fitting = all
         .iter()
-        .filter(|it| odds::judge(it, TieRule::Seeded) == Verdict::Agree);
+        .filter(|it| odds::judge(it, Ties::Seeded) == Verdict::Agree);
     let names: Vec<&str> = fitting.map(|it| it.name.as_str()).collect();
     // The first two are uniform. For twelve nodes, 160 sorted draws are too few to tell the rules
     // apart.

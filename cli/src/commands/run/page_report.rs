@@ -6,7 +6,7 @@ use std::path::Path;
 use swarmlab_core::internal::pages::{
     BlockFailure, BlockRun, MarkdownPage, PageBlock, PageRepairKind,
 };
-use swarmlab_core::internal::scenario::Scenario;
+use swarmlab_core::internal::scenario::ParsedScenario;
 
 use crate::args::Run;
 use crate::exit_code::ExitCode;
@@ -20,7 +20,7 @@ pub(super) struct PageReport<'a> {
     /// One for each block of the page, with its values hidden.
     pub(super) runs: &'a [BlockRun],
     /// The scenario on which the page was played.
-    pub(super) cluster: &'a Scenario,
+    pub(super) cluster: &'a ParsedScenario,
     pub(super) arguments: &'a Run,
 }
 

@@ -212,7 +212,7 @@ fn write_head(
     if arguments.quiet {
         return Ok(());
     }
-    if let Some(description) = &scenario.description {
+    if let Some(description) = scenario.description.as_ref().map(|it| it.english()) {
         writeln!(out, "{}", description.trim())?;
     }
     writeln!(out)

@@ -10,7 +10,6 @@ use crate::base::ids::TaskId;
 use crate::docker::container_fs::{NGINX_ROOT, hostname, image_of, read};
 use crate::state::engine::{WellKnownImage, split_name};
 use crate::state::model::{NodeRole, TaskState};
-use crate::state::registry::uses_well_known;
 use crate::swarm::Swarm;
 
 /// The page of nginx for a missing file.
@@ -95,7 +94,7 @@ pub(super) fn page_for(swarm: &Swarm, task: TaskId, request: &PageRequest<'_>) -
         }
         "dockersamples/visualizer" => Page::found(visualizer(swarm)),
         // The catalog needs `well_known_images: true` in the scenario.
-        "registry" if path == "/v2/_catalog" && uses_well_known(&swarm.kernel.settings) => {
+        "registry" if path == "/v2/_catalog" && swarm.kernel.settings.uses_well_known_images => {
             Page::found(catalog(swarm))
         }
         image => unknown_page(swarm, task, image),

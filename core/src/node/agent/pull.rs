@@ -23,7 +23,7 @@ use crate::state::engine::{
 use crate::state::model::{ContainerSpec, NodeDescription, TaskSpec};
 use crate::state::registry::{
     declared_image, familiar, full_name, is_away, is_listed, is_loopback, is_missing, local_name,
-    locate, misspelling, uses_well_known,
+    locate, misspelling,
 };
 
 /// The first engine that gives a task the error of its pull (moby 898a7d799e).
@@ -136,7 +136,8 @@ pub(crate) fn resolve(
 /// Checks that the registry has an image which was not pushed during the run.
 fn check_exists(context: &Context, reference: &str) -> Result<(), PullError> {
     let settings = &context.settings;
-    let is_misspelled = uses_well_known(settings) && misspelling(settings, reference).is_some();
+    let is_misspelled =
+        settings.uses_well_known_images && misspelling(settings, reference).is_some();
     if is_misspelled || context.images.is_unpushed(&local_name(reference)) {
         return Err(PullError::Denied);
     }

@@ -51,7 +51,7 @@ use std::sync::Arc;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::{SimTime, parse_duration};
-use crate::run::scenario::{FIRST_REVISION, HelpUsed, ParsedScenario, Scenario};
+use crate::run::scenario::{FIRST_REVISION, HelpUsed, ParsedScenario};
 use crate::run::simulation::{Budget, Simulation};
 use crate::shell::syntax::ListOperator;
 use crate::shell::{INTERRUPTED, Line};
@@ -181,10 +181,12 @@ impl Console {
     /// The session up to now as a scenario.
     pub fn saved(&self) -> ParsedScenario {
         let mut scenario = self.state.saved();
-        // The revision of its lesson tells it from the sessions of releases that had none.
-        scenario.teaching.revision.get_or_insert(FIRST_REVISION);
-        if let Some(help) = self.help {
-            scenario.teaching.help.get_or_insert_default().add(help);
+        if let Some(lesson) = &mut scenario.lesson {
+            // The revision tells this session from stored ones that have none.
+            lesson.revision.get_or_insert(FIRST_REVISION);
+            if let Some(help) = self.help {
+                lesson.help.get_or_insert_default().add(help);
+            }
         }
         scenario
     }
@@ -321,7 +323,7 @@ impl Console {
         &mut self,
         yaml: &str,
         name: &str,
-        bring: &mut dyn FnMut(&mut Scenario) -> Result<(), String>,
+        bring: &mut dyn FnMut(&mut ParsedScenario) -> Result<(), String>,
     ) -> Answer {
         let from = self.now();
         let (text, exit_code) = match self.load_scenario(yaml, name, bring) {
@@ -343,7 +345,7 @@ impl Console {
         &mut self,
         yaml: &str,
         name: &str,
-        bring: &mut dyn FnMut(&mut Scenario) -> Result<(), String>,
+        bring: &mut dyn FnMut(&mut ParsedScenario) -> Result<(), String>,
     ) -> ConsoleResult {
         let render = |mistakes: Diagnostics| mistakes.render(yaml, name, false);
         let (mut scenario, _) = ParsedScenario::parse(yaml).map_err(render)?;

@@ -7,7 +7,7 @@ use crate::base::credentials;
 use crate::docker::cli::Invocation;
 use crate::docker::cli::values::FlagValue;
 use crate::docker::compose::{FileUse, LABEL_IMAGE, env_file_values, variable_uses};
-use crate::run::scenario::{Action, Claim, Existing, ParsedScenario, Scenario, SshCall, addressed};
+use crate::run::scenario::{Action, Claim, Existing, ParsedScenario, SshCall, addressed};
 use crate::run::simulation::follow_calls;
 use crate::shell::{Call, HostShells, Line, Shell, WORKING_DIRECTORY, absolute};
 use crate::state::api::{DataSpec, ServiceSpec, from_base64};
@@ -41,7 +41,7 @@ const NAME_OPTIONS: [&str; 3] = ["constraint", "image", "placement-pref"];
 
 /// Collects the shell variables to hide while the lines of a scenario run dry.
 struct ShellVariableWatch<'s> {
-    scenario: &'s Scenario,
+    scenario: &'s ParsedScenario,
     /// The variables that the commands and files of the scenario expand. Sorted.
     mentioned: Vec<&'s str>,
     /// The shell as it was last seen.
@@ -51,7 +51,7 @@ struct ShellVariableWatch<'s> {
 }
 
 impl<'s> ShellVariableWatch<'s> {
-    fn new(scenario: &'s Scenario) -> Self {
+    fn new(scenario: &'s ParsedScenario) -> Self {
         let lines = scenario.steps.iter().filter_map(|step| match &step.action {
             Action::Run { line, .. } => Some(line.as_str()),
             _ => None,
@@ -124,7 +124,7 @@ impl KnownValues {
 
     /// Like [`Self::add_scenario`], but skips unused variables. Use it if the scenario has the
     /// caller's whole environment.
-    pub fn add_used_by(&mut self, scenario: &Scenario) {
+    pub fn add_used_by(&mut self, scenario: &ParsedScenario) {
         self.add_cluster(scenario);
         self.add_lines(scenario, &[]);
     }
@@ -140,7 +140,7 @@ impl KnownValues {
 
     /// Runs the commands of a scenario and some further lines dry, and adds the values that they
     /// use.
-    fn add_lines(&mut self, scenario: &Scenario, extra_lines: &[Line]) {
+    fn add_lines(&mut self, scenario: &ParsedScenario, extra_lines: &[Line]) {
         let steps = scenario.steps.iter().filter_map(|it| it.action.command());
         let steps: Vec<&str> = steps.map(|(_, line)| line).collect();
 
@@ -190,7 +190,7 @@ impl KnownValues {
         }
     }
 
-    fn add_cluster(&mut self, scenario: &Scenario) {
+    fn add_cluster(&mut self, scenario: &ParsedScenario) {
         for client in &scenario.traffic {
             self.keep(&client.name);
         }

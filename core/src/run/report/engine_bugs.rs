@@ -111,7 +111,7 @@ impl SwarmEngines {
     fn at_start_of(scenario: &ParsedScenario) -> Self {
         let members = scenario.nodes.iter().filter(|node| node.joined);
         let engines = members.filter_map(|node| {
-            let version = scenario.engine_version_of(&node.name);
+            let version = scenario.engine_version_of(node);
             Some((node.role, EngineVersion::parse(&version)?))
         });
 

@@ -19,7 +19,7 @@ use crate::run::report::engine_bugs::DecidingBug;
 use crate::run::report::rules::bugs::deciding_bugs;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
-use crate::run::scenario::{Expectation, Scenario, When};
+use crate::run::scenario::{Expectation, When};
 use crate::run::simulation::{
     End, ExpectationOutcome, Judgement, LoopCutoff, Prepared, RunOptions, Simulation,
 };
@@ -181,7 +181,7 @@ impl Outcome {
     /// The result of a simulation that has ended. The caller provides `services` and `traffic`,
     /// because they may come from records that the simulation does not keep.
     pub fn of(
-        scenario: &Scenario,
+        scenario: &ParsedScenario,
         simulation: &Simulation,
         end: End,
         services: Vec<Availability>,
@@ -321,7 +321,7 @@ impl Outcome {
 
 /// Returns the verdict of a run that is not strict, so that only errors fail it.
 fn verdict_of_run(
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     simulation: &Simulation,
     end: End,
     problems: &[Problem],
@@ -361,7 +361,7 @@ fn verdict_of_run(
 
 /// Returns a note about the steps and expectations that are scheduled after the run has ended, if
 /// there are any.
-fn unreached(scenario: &Scenario, end: SimTime) -> Option<String> {
+fn unreached(scenario: &ParsedScenario, end: SimTime) -> Option<String> {
     let steps = scenario
         .steps
         .iter()

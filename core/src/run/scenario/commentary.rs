@@ -1,20 +1,15 @@
 //! What an author says about the run of a scenario: the question, the notes and the conclusion.
-//!
-//! [`Scenario::description`](super::Scenario::description) and [`Step::note`] have the English
-//! texts. Programs can change those, so a translation is saved only with the text that it is for.
 
 use super::action::StepFile;
 use super::{ParsedScenario, ScenarioFile, Step, Translated, step};
-use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::collections::StableSort as _;
 use crate::base::time::SimTime;
 use crate::base::yaml::NodeRef;
 
-/// The texts of a scenario for which the public types have no field.
+/// The question and the lone notes of a scenario, and whether its texts are still true.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Commentary {
     pub(super) question: Option<Translated>,
-    /// The description, if it has other languages than English.
-    translated_description: Option<Translated>,
     pub(super) notes: StepNotes,
     /// Whether the file was changed after its texts were written.
     pub(super) is_outdated: bool,
@@ -28,7 +23,6 @@ impl Commentary {
     pub(super) fn from_file(file: &ScenarioFile, notes: StepNotes) -> Self {
         Self {
             question: file.question.clone(),
-            translated_description: file.description.clone().filter(Translated::has_translation),
             notes,
             is_outdated: file.outdated_texts,
             ..Self::default()
@@ -45,18 +39,6 @@ impl Commentary {
     const fn is_told(&self) -> bool {
         !self.is_dropped && !self.is_outdated
     }
-
-    pub(super) fn set_description(&mut self, description: Option<&Translated>) {
-        self.translated_description = description.filter(|it| it.has_translation()).cloned();
-    }
-
-    /// Returns a description with its translations.
-    pub(super) fn description_to_file(&self, english: &str) -> Translated {
-        match &self.translated_description {
-            Some(text) if text.english() == english => text.clone(),
-            _ => english.to_owned().into(),
-        }
-    }
 }
 
 /// What a list of steps says besides its [`Step`]s.
@@ -64,8 +46,6 @@ impl Commentary {
 pub(crate) struct StepNotes {
     /// The notes that stand alone, in file order.
     lone: Vec<(SimTime, Translated)>,
-    /// The translated notes of steps, by their time and their English text.
-    translated: BTreeMap<(SimTime, String), Translated>,
 }
 
 impl StepNotes {
@@ -73,17 +53,8 @@ impl StepNotes {
         self.lone.push((at, note.clone()));
     }
 
-    /// Keeps the translations of the note of a step, if it has any.
-    pub(super) fn add_translations(&mut self, at: SimTime, note: &Translated) {
-        if note.has_translation() {
-            self.translated
-                .insert((at, note.english().to_owned()), note.clone());
-        }
-    }
-
     pub(super) fn add_all(&mut self, other: &Self) {
         self.lone.extend_from_slice(&other.lone);
-        self.translated.extend(other.translated.clone());
     }
 
     /// Removes the notes that stand alone.
@@ -95,7 +66,7 @@ impl StepNotes {
     pub(super) fn list(&self, steps: &[Step]) -> Vec<(SimTime, Translated)> {
         let of_steps = steps
             .iter()
-            .filter_map(|it| Some((it.at, self.note_of(it)?)));
+            .filter_map(|it| Some((it.at, it.note.clone()?)));
         let mut notes: Vec<_> = of_steps.chain(self.lone.iter().cloned()).collect();
         notes.order_by_key(|(at, _)| *at);
         notes
@@ -104,19 +75,13 @@ impl StepNotes {
     /// Replaces the notes. One that is unchanged stays with its step.
     pub(super) fn replace(&mut self, steps: &mut [Step], mut notes: Vec<(SimTime, Translated)>) {
         for step in steps {
-            let old = self.note_of(step).map(|note| (step.at, note));
+            let old = step.note.clone().map(|note| (step.at, note));
             match notes.iter().position(|it| Some(it) == old.as_ref()) {
                 Some(index) => drop(notes.remove(index)),
                 None => step.note = None,
             }
         }
         self.lone = notes;
-    }
-
-    fn note_of(&self, step: &Step) -> Option<Translated> {
-        let english = step.note.clone()?;
-        let translated = self.translated.get(&(step.at, english.clone()));
-        Some(translated.cloned().unwrap_or_else(|| english.into()))
     }
 
     /// Converts steps to their file form. A lone note follows the steps of its time.
@@ -136,19 +101,19 @@ impl StepNotes {
                 files.push(lone_to_file(note));
             }
 
-            let mut file = step::to_file(step, first_manager);
-            file.note = self.note_of(step);
-            files.push(file);
+            files.push(step::to_file(step, first_manager));
         }
         files.extend(lone.map(lone_to_file));
         files
     }
 }
 
-/// Returns the English form of a text. One that looks like a number keeps its spelling in `tree`.
-pub(super) fn english_as_written(text: &Translated, tree: Option<NodeRef<'_>>) -> String {
-    let written = tree.and_then(NodeRef::text);
-    written.unwrap_or_else(|| text.english()).to_owned()
+/// Returns a text. One that looks like a number keeps its spelling in `tree`.
+pub(super) fn as_written(text: &Translated, tree: Option<NodeRef<'_>>) -> Translated {
+    match tree.and_then(NodeRef::text) {
+        Some(written) => written.to_owned().into(),
+        None => text.clone(),
+    }
 }
 
 impl ParsedScenario {
@@ -165,7 +130,7 @@ impl ParsedScenario {
         if !self.commentary.is_told() {
             return None;
         }
-        self.description.as_deref().map(str::trim)
+        Some(self.description.as_ref()?.english().trim())
     }
 
     /// All notes in order of time, unless they are outdated or were

@@ -205,6 +205,10 @@ pub(super) fn from_file(
         start: file.start,
         stop: file.stop,
         behaviour,
+        memory: ImageMemory {
+            initial: file.memory,
+            leak: file.leak,
+        },
         ignores_sigterm: file.ignores_sigterm.unwrap_or(false),
         health,
         probe: file.health.as_ref().and_then(|health| health.takes),
@@ -225,18 +229,6 @@ fn check_memory(file: &ImageFile, tree: NodeRef<'_>, checker: &mut Checker<'_>) 
         let help = format!("add a unit, as in `{bytes}MiB`");
         checker.error_with_help(Code::InvalidValue, tree.value_span("memory"), message, help);
     }
-}
-
-/// Returns the memory of the images that state it.
-pub(super) fn stated_memory(files: &BTreeMap<String, ImageFile>) -> FlatMap<String, ImageMemory> {
-    let stated = files.iter().filter_map(|(name, file)| {
-        let memory = ImageMemory {
-            initial: file.memory,
-            leak: file.leak,
-        };
-        (memory != ImageMemory::default()).then(|| (name.clone(), memory))
-    });
-    stated.collect()
 }
 
 /// Reads whether and how the process exits by itself.
@@ -415,13 +407,13 @@ fn refuse_several(keys: &[(&str, bool)], tree: NodeRef<'_>, checker: &mut Checke
 }
 
 /// Converts an image back to its file form, without defaults.
-pub(super) fn to_file(image: &Image, memory: ImageMemory) -> ImageFile {
+pub(super) fn to_file(image: &Image) -> ImageFile {
     let mut file = ImageFile {
         size: image.size,
         start: image.start,
         stop: image.stop,
-        memory: memory.initial,
-        leak: memory.leak,
+        memory: image.memory.initial,
+        leak: image.memory.leak,
         ignores_sigterm: image.ignores_sigterm.then_some(true),
         health: image
             .health

@@ -19,8 +19,8 @@ impl ParsedScenario {
     /// of `settings` may name further images, as those of `--vary` do.
     pub fn image_warnings(&self, settings: &[Setting]) -> Vec<String> {
         let mut warnings = Vec::new();
-        for (name, memory) in &self.image_memory {
-            if let Some(leak) = memory.leak
+        for (name, image) in &self.images {
+            if let Some(leak) = image.memory.leak
                 && let Some(with_unit) = leak.with_likely_unit()
             {
                 warnings.push(format!(

@@ -6,11 +6,12 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{self, Deserializer, MapAccess, Visitor};
 use serde::{Deserialize, Serialize, Serializer};
 
-use super::Scenario;
+use super::ParsedScenario;
 use super::check::{Checker, DefinedNames};
 use super::expect::{self, Expectation};
+use super::freedom::AllowedChange;
 use super::step;
-use super::teaching::{HelpUsed, Teaching};
+use super::teaching::HelpUsed;
 use super::time::Time;
 use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::diagnostic::Code;
@@ -36,13 +37,9 @@ impl Translated {
             .map_or("", String::as_str)
     }
 
-    pub(crate) fn english(&self) -> &str {
+    /// The text in English, or else in any language that it has.
+    pub fn english(&self) -> &str {
         self.in_language(ENGLISH)
-    }
-
-    /// Whether there is a text in another language than English.
-    pub(super) fn has_translation(&self) -> bool {
-        self.0.keys().any(|language| language != ENGLISH)
     }
 
     /// Whether there is no text in any language.
@@ -232,32 +229,6 @@ pub(super) struct LessonFile {
 }
 
 impl LessonFile {
-    pub(super) fn teaching(&self) -> Teaching {
-        let because = self.ask.as_ref().map(|ask| ask.because.clone());
-        let records_help = self.hints_used.is_some() || self.solution_seen;
-
-        Teaching {
-            id: self.id.clone(),
-            revision: self.revision,
-            concept: self.concept.clone(),
-            demo: self.demo.clone(),
-            explanation: self.explanation.clone(),
-            because: because.unwrap_or_default(),
-            any_of: self.any_of.clone(),
-            exempt: self.exempt.clone(),
-            chapter_title: self.chapter_title.clone(),
-            captions: self.captions.clone(),
-            is_closed: self.closed,
-            free: Vec::new(),
-            programs: self.programs.clone(),
-            stacks: self.stacks.clone(),
-            help: records_help.then(|| HelpUsed {
-                hint_count: self.hints_used.unwrap_or(0),
-                has_seen_solution: self.solution_seen,
-            }),
-        }
-    }
-
     pub(super) fn begins(&self) -> SimTime {
         SimTime(self.begins.map_or(0, |begins| begins.0))
     }
@@ -307,6 +278,7 @@ struct AnswerFile {
 
 /// What a scenario asks a learner to do.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Lesson {
     /// The number of its chapter in a course.
     pub chapter: Option<u32>,
@@ -334,6 +306,27 @@ pub struct Lesson {
     pub ask: Option<Question>,
     /// The deadline, if the lesson can be played against the clock.
     pub countdown: Option<Countdown>,
+    pub(crate) id: Option<String>,
+    pub(crate) revision: Option<u32>,
+    pub(crate) concept: Translated,
+    pub(crate) demo: String,
+    pub(crate) explanation: Translated,
+    /// Why the right answer to the question is right.
+    pub(crate) because: Translated,
+    /// The nodes of which any may be the one that fails.
+    pub(crate) any_of: Vec<String>,
+    /// The reasons for exemptions, by [`AnswerKind::key`].
+    pub(crate) exempt: BTreeMap<String, String>,
+    pub(crate) chapter_title: Translated,
+    pub(crate) captions: Vec<Translated>,
+    pub(crate) is_closed: bool,
+    pub(crate) free: Vec<AllowedChange>,
+    /// The programs of images, by name or repository.
+    pub(crate) programs: BTreeMap<String, Vec<String>>,
+    /// The files that are deployed afresh, by the name of their stack.
+    pub(crate) stacks: BTreeMap<String, String>,
+    /// The help that the learner has used, if the file is a hand-in.
+    pub(crate) help: Option<HelpUsed>,
 }
 
 /// An event that the learner has to be ready for.
@@ -359,6 +352,7 @@ pub struct Question {
 pub(super) fn from_file(
     file: &LessonFile,
     tree: Option<NodeRef<'_>>,
+    steps: &[Step],
     names: &DefinedNames,
     checker: &mut Checker<'_>,
 ) -> Lesson {
@@ -369,7 +363,10 @@ pub(super) fn from_file(
         .map(|ask| question_from_file(ask, ask_tree, names, checker));
     let countdown = countdown_from_file(file, tree, checker);
 
-    Lesson {
+    let because = file.ask.as_ref().map(|ask| ask.because.clone());
+    let records_help = file.hints_used.is_some() || file.solution_seen;
+
+    let mut lesson = Lesson {
         chapter: file.chapter,
         minutes: file.minutes,
         begins: file.begins(),
@@ -383,7 +380,30 @@ pub(super) fn from_file(
         mistake: file.mistake.clone(),
         ask,
         countdown,
+        id: file.id.clone(),
+        revision: file.revision,
+        concept: file.concept.clone(),
+        demo: file.demo.clone(),
+        explanation: file.explanation.clone(),
+        because: because.unwrap_or_default(),
+        any_of: file.any_of.clone(),
+        exempt: file.exempt.clone(),
+        chapter_title: file.chapter_title.clone(),
+        captions: file.captions.clone(),
+        is_closed: file.closed,
+        free: Vec::new(),
+        programs: file.programs.clone(),
+        stacks: file.stacks.clone(),
+        help: records_help.then(|| HelpUsed {
+            hint_count: file.hints_used.unwrap_or(0),
+            has_seen_solution: file.solution_seen,
+        }),
+    };
+    if let Some(tree) = tree {
+        lesson.read_allowed_changes(tree, checker);
+        lesson.check(steps, tree, names, checker);
     }
+    lesson
 }
 
 fn question_from_file(
@@ -432,9 +452,9 @@ fn countdown_from_file(
     })
 }
 
-fn question_to_file(ask: &Question, teaching: &Teaching, first_manager: &str) -> AskFile {
+fn question_to_file(ask: &Question, lesson: &Lesson, first_manager: &str) -> AskFile {
     AskFile {
-        because: teaching.because.clone(),
+        because: lesson.because.clone(),
         question: ask.question.clone(),
         answers: ask
             .answers
@@ -452,16 +472,15 @@ fn question_to_file(ask: &Question, teaching: &Teaching, first_manager: &str) ->
     }
 }
 
-/// Converts a lesson back to its file form, without defaults. `teaching` has the keys for which the
-/// public [`Lesson`] has no field.
-pub(super) fn to_file(lesson: &Lesson, teaching: &Teaching, scenario: &Scenario) -> LessonFile {
+/// Converts a lesson back to its file form, without defaults.
+pub(super) fn to_file(lesson: &Lesson, scenario: &ParsedScenario) -> LessonFile {
     // `any_of` is an error unless a step lets one of its nodes fail. A scenario that was cut short
     // may lack that step.
-    let has_fault = teaching
+    let has_fault = lesson
         .failing_node(&scenario.steps, lesson.begins)
         .is_some();
     let any_of = if has_fault {
-        teaching.any_of.clone()
+        lesson.any_of.clone()
     } else {
         Vec::new()
     };
@@ -469,24 +488,24 @@ pub(super) fn to_file(lesson: &Lesson, teaching: &Teaching, scenario: &Scenario)
     let ask = lesson
         .ask
         .as_ref()
-        .map(|ask| question_to_file(ask, teaching, scenario.first_manager()));
+        .map(|ask| question_to_file(ask, lesson, scenario.first_manager()));
 
     LessonFile {
-        id: teaching.id.clone(),
-        revision: teaching.revision,
-        concept: teaching.concept.clone(),
-        demo: teaching.demo.clone(),
-        explanation: teaching.explanation.clone(),
+        id: lesson.id.clone(),
+        revision: lesson.revision,
+        concept: lesson.concept.clone(),
+        demo: lesson.demo.clone(),
+        explanation: lesson.explanation.clone(),
         any_of,
-        exempt: teaching.exempt.clone(),
-        chapter_title: teaching.chapter_title.clone(),
-        captions: teaching.captions.clone(),
-        closed: teaching.is_closed,
-        free: teaching.free.iter().map(ToString::to_string).collect(),
-        programs: teaching.programs.clone(),
-        stacks: teaching.stacks.clone(),
-        hints_used: teaching.help.map(|it| it.hint_count),
-        solution_seen: teaching.help.is_some_and(|it| it.has_seen_solution),
+        exempt: lesson.exempt.clone(),
+        chapter_title: lesson.chapter_title.clone(),
+        captions: lesson.captions.clone(),
+        closed: lesson.is_closed,
+        free: lesson.free.iter().map(ToString::to_string).collect(),
+        programs: lesson.programs.clone(),
+        stacks: lesson.stacks.clone(),
+        hints_used: lesson.help.map(|it| it.hint_count),
+        solution_seen: lesson.help.is_some_and(|it| it.has_seen_solution),
         chapter: lesson.chapter,
         minutes: lesson.minutes,
         begins: (lesson.begins != SimTime::ZERO).then(|| Duration(lesson.begins.as_nanos())),

@@ -11,7 +11,6 @@ mod choices;
 mod cluster;
 mod commentary;
 mod edit;
-mod encoding;
 mod engines;
 mod existing;
 mod expect;
@@ -34,7 +33,6 @@ mod teaching;
 #[cfg(test)]
 mod tests;
 mod texts;
-mod ties;
 mod time;
 mod timing;
 mod traffic;
@@ -52,7 +50,6 @@ pub use action::{Action, FaultKind, FaultTarget};
 pub(crate) use cluster::{CapacityKey, MachinesFile};
 pub use cluster::{ClusterBuilder, NodeBuilder, default_address, node};
 pub(crate) use edit::{LINE_EDIT, ScenarioEdit, is_zone_name, twin};
-pub(crate) use engines::OwnEngine;
 pub use existing::{Existing, Located};
 pub use expect::NodeGrouping;
 pub use expect::{
@@ -81,26 +78,21 @@ pub use snapshot::ImportedState;
 pub(crate) use snapshot::{ImportedFailure, ImportedNode, ImportedService, ImportedTask, WallTime};
 pub(crate) use spec_patch::SpecPatch;
 pub use step::Step;
-pub(crate) use teaching::{AnswerKind, FIRST_REVISION, HelpUsed, Teaching};
+pub(crate) use teaching::{AnswerKind, FIRST_REVISION, HelpUsed};
 pub use texts::{ExperimentNote, ExperimentTexts};
-pub use ties::tie_override;
 pub use timing::Timing;
 pub(crate) use traffic::CLIENT_COUNT_MAX;
 pub(crate) use variant::{ScenarioVariant, VARIANT_COUNT_MAX};
 
-use self::commentary::{Commentary, StepNotes, english_as_written};
+use self::commentary::{Commentary, StepNotes, as_written};
 use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
-use crate::base::mask::ValueMask;
-use crate::base::time::SimTime;
 use crate::base::yaml::NodeRef;
-use crate::node::traffic::ClientSetup;
-use crate::shell::HostShells;
-use crate::state::chance::{ChoiceList, TieRule};
+use crate::state::chance::{ChoiceList, Ties};
 #[cfg(feature = "schema")]
 use crate::state::context::WorkloadsSchema;
-use crate::state::context::{ServiceOverrides, Ties, Workloads};
-use crate::state::engine::Image;
+use crate::state::context::{ServiceOverrides, Workloads};
+use crate::state::engine::{Image, ImageBackend};
 use crate::state::model::{Availability, GenericResource, Labels, NodeRole, Platform, Plugin};
 
 /// The version of the scenario language.
@@ -113,44 +105,6 @@ pub const STEP_COUNT_MAX: u32 = 100_000;
 const SEED_DEFAULT: u64 = 1;
 /// The valid numbers of ports.
 const PORT_RANGE: RangeInclusive<u32> = 1..=65_535;
-
-/// The cluster, steps, traffic and expectations of a [`ParsedScenario`], with all names resolved
-/// and all defaults filled in. Programs can build one field by field, and convert it with [`From`].
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Scenario {
-    /// The title.
-    pub title: Option<String>,
-    /// The description.
-    pub description: Option<String>,
-    /// The seed of all random numbers.
-    pub seed: u64,
-    /// How the scheduler chooses among equally good nodes.
-    pub ties: Ties,
-    /// The end of the run. If absent, the run ends when nothing is left to do after the last step.
-    pub until: Option<SimTime>,
-    /// The machines. Those that are part of the swarm from the start joined in this order.
-    pub nodes: Vec<NodeSetup>,
-    /// How many old tasks are kept per slot, if not docker's default.
-    pub task_history_limit: Option<i64>,
-    /// Objects that exist in the swarm from the start, other than nodes.
-    pub existing: Existing,
-    /// The durations of simulated operations.
-    pub timing: Timing,
-    /// The images, by name as written.
-    pub images: BTreeMap<String, Image>,
-    /// Files that commands can read, by name as written.
-    pub files: BTreeMap<String, String>,
-    /// Environment variables of the shell in which commands run.
-    pub environment: BTreeMap<String, String>,
-    /// Simulated clients, in file order.
-    pub traffic: Vec<ClientSetup>,
-    /// The steps, in order of time.
-    pub steps: Vec<Step>,
-    /// What a learner is asked to do, if it is a lesson.
-    pub lesson: Option<Lesson>,
-    /// The expectations, in file order.
-    pub expectations: Vec<Expectation>,
-}
 
 /// A machine at the start of the run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -181,6 +135,10 @@ pub struct NodeSetup {
     pub paths: Vec<String>,
     /// Ports that are in use outside of the swarm.
     pub ports_taken: Vec<u32>,
+    /// The version of its engine, such as `29.7.0`, unless that is the cluster's `engine`.
+    pub engine_version: Option<String>,
+    /// Its image store, unless that follows from its version or from the cluster.
+    pub image_store: Option<ImageBackend>,
     /// Whether the machine is part of the swarm from the start.
     pub joined: bool,
     /// The machine's position in the file.
@@ -210,7 +168,7 @@ struct ScenarioFile {
     /// draw: `by-name` (the default; each race but `network-join` ends as it mostly does), `seeded`
     /// or `realistic`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    ties: Option<TieRule>,
+    ties: Option<Ties>,
     /// When the run ends. By default it ends when nothing is left to do after the last step.
     #[serde(skip_serializing_if = "Option::is_none")]
     until: Option<time::Time>,
@@ -302,30 +260,6 @@ struct ScenarioFile {
     hide_outcomes: bool,
 }
 
-impl Scenario {
-    /// The files and environment variables that commands start with.
-    pub fn client(&self) -> HostShells {
-        let addresses = self
-            .nodes
-            .iter()
-            .map(|node| (node.name.clone(), node.address.clone()));
-        let mut client = HostShells::with_addresses(addresses.collect_tree());
-
-        for (name, content) in &self.files {
-            client.give(name, content.as_str());
-        }
-        for (name, value) in &self.environment {
-            client.set_variable(name, value);
-        }
-        client
-    }
-
-    /// The node on which commands run by default; empty if there are no nodes.
-    pub fn first_manager(&self) -> &str {
-        first_manager(&self.nodes)
-    }
-}
-
 /// The first manager that is part of the swarm, else the first manager, else the first node.
 fn first_manager(nodes: &[NodeSetup]) -> &str {
     let is_manager = |node: &&NodeSetup| node.role == NodeRole::Manager;
@@ -371,18 +305,14 @@ fn from_file(
     let mut checker = check::Checker::new(diagnostics);
     check_version_and_limits(file, root, &mut checker);
 
-    let cluster::ClusterMachines {
-        nodes,
-        engine_versions,
-        engines,
-    } = cluster::from_file(&file.cluster, root.get("cluster"), &mut checker);
+    let cluster::ClusterMachines { nodes, engines } =
+        cluster::from_file(&file.cluster, root.get("cluster"), &mut checker);
     let mut names = check_nodes(&nodes, root, &mut checker);
     check_task_history_limit(file, root, &mut checker);
 
     let mut notes = StepNotes::default();
     let scenario = scenario_from_file(file, root, nodes, &mut names, &mut notes, &mut checker);
     let measure = measure::from_file(&file.measure, root, &mut checker);
-    let teaching = teaching_from_file(file, root, &scenario, &names, &mut checker);
 
     let operations = match (&file.operations, root.get("operations")) {
         (Some(operations), Some(tree)) => {
@@ -404,48 +334,21 @@ fn from_file(
     };
 
     ParsedScenario {
-        scenario,
         uses_well_known_images: file.well_known_images,
-        engine_versions,
         engines,
         choices,
-        image_memory: image::stated_memory(&file.images),
-        fixes_ties: file.ties == Some(TieRule::ByName),
-        has_realistic_ties: file.ties == Some(TieRule::Realistic),
+        fixes_ties: file.ties == Some(Ties::ByName),
         join_order: file.cluster.join_order,
         shared_paths: file.cluster.shared_paths.clone(),
         digests: file.cluster.digests.clone().into(),
         workloads: file.workloads.clone(),
-        // No file has these two. Tools set them later.
-        edits: Vec::new(),
-        mask: ValueMask::default(),
         overrides,
-        variants: Vec::new(),
         hides_outcomes: file.hide_outcomes,
         measure,
         commentary: Commentary::from_file(file, notes),
         operations,
-        teaching,
+        ..scenario
     }
-}
-
-/// Reads and checks the keys of `lesson` for which [`Lesson`] has no field.
-fn teaching_from_file(
-    file: &ScenarioFile,
-    root: NodeRef<'_>,
-    scenario: &Scenario,
-    names: &check::DefinedNames,
-    checker: &mut check::Checker<'_>,
-) -> Teaching {
-    let mut teaching = match &file.lesson {
-        Some(lesson) => lesson.teaching(),
-        None => Teaching::default(),
-    };
-    if let Some(tree) = root.get("lesson") {
-        teaching.read_allowed_changes(tree, checker);
-        teaching.check(scenario, tree, names, checker);
-    }
-    teaching
 }
 
 /// Checks the nodes as a whole, and returns the names that the rest of the file may use.
@@ -483,7 +386,7 @@ fn check_task_history_limit(
     }
 }
 
-/// Converts the sections that [`Scenario`] has fields for. Also adds the clients to `names`, fills
+/// Converts the sections that say what happens in the run. Also adds the clients to `names`, fills
 /// `notes`, and tells `checker` when the lesson begins.
 fn scenario_from_file(
     file: &ScenarioFile,
@@ -492,7 +395,7 @@ fn scenario_from_file(
     names: &mut check::DefinedNames,
     notes: &mut StepNotes,
     checker: &mut check::Checker<'_>,
-) -> Scenario {
+) -> ParsedScenario {
     let existing = existing::from_file(&file.cluster, root.get("cluster"), &nodes, checker);
     let images = images_from_file(file, root, names, checker);
 
@@ -511,16 +414,16 @@ fn scenario_from_file(
     let lesson = file
         .lesson
         .as_ref()
-        .map(|lesson| lesson::from_file(lesson, root.get("lesson"), names, checker));
+        .map(|lesson| lesson::from_file(lesson, root.get("lesson"), &steps, names, checker));
 
-    Scenario {
+    ParsedScenario {
         title: file.title.clone(),
         description: file
             .description
             .as_ref()
-            .map(|text| english_as_written(text, root.get("description"))),
+            .map(|text| as_written(text, root.get("description"))),
         seed: file.seed.unwrap_or(SEED_DEFAULT),
-        ties: file.ties.unwrap_or_default().into(),
+        ties: file.ties.unwrap_or_default(),
         until,
         nodes,
         task_history_limit: file.cluster.task_history_limit,
@@ -533,6 +436,7 @@ fn scenario_from_file(
         steps,
         lesson,
         expectations,
+        ..ParsedScenario::default()
     }
 }
 
@@ -558,7 +462,7 @@ fn images_from_file(
 }
 
 /// Warns about steps and expectations after the end of the run.
-fn warn_about_the_end(scenario: &Scenario, diagnostics: &mut Diagnostics) {
+fn warn_about_the_end(scenario: &ParsedScenario, diagnostics: &mut Diagnostics) {
     let Some(until) = scenario.until else {
         return;
     };
@@ -586,8 +490,6 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
     // No `..`: a new field must not be forgotten here.
     let ParsedScenario {
         fixes_ties,
-        // `tie_rule` reads this.
-        has_realistic_ties: _,
         join_order,
         shared_paths,
         digests,
@@ -600,23 +502,35 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
         hides_outcomes,
         measure,
         commentary,
-        scenario,
+        title,
+        description,
+        seed,
+        ties,
+        until,
+        existing,
+        timing,
+        images,
+        files,
+        environment,
+        traffic,
+        steps,
+        lesson,
+        expectations,
         uses_well_known_images,
-        // `cluster::to_file` reads these two.
-        engine_versions: _,
+        // `cluster::to_file` reads these three.
+        nodes: _,
+        task_history_limit: _,
         engines: _,
         choices,
-        image_memory,
         operations,
-        teaching,
     } = parsed;
 
-    let first_manager = scenario.first_manager();
+    let first_manager = parsed.first_manager();
     let mut cluster = cluster::to_file(parsed);
     cluster.join_order = *join_order;
     cluster.shared_paths = shared_paths.clone();
     cluster.digests.clone_from(digests);
-    existing::to_file(&scenario.existing, &mut cluster);
+    existing::to_file(existing, &mut cluster);
 
     ScenarioFile {
         version: Some(VERSION),
@@ -628,48 +542,36 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
             .collect(),
         hide_outcomes: *hides_outcomes,
         choices: choices.entries().iter().map(choices::to_file).collect(),
-        title: scenario.title.clone(),
-        description: scenario
-            .description
-            .as_deref()
-            .map(|english| commentary.description_to_file(english)),
+        title: title.clone(),
+        description: description.clone(),
         question: commentary.question.clone(),
         outdated_texts: commentary.is_outdated,
         measure: measure.iter().map(ToString::to_string).collect(),
-        seed: (scenario.seed != SEED_DEFAULT).then_some(scenario.seed),
+        seed: (*seed != SEED_DEFAULT).then_some(*seed),
         // An explicit `ties: by-name` is kept although it is the default, as it limits a search.
-        ties: (scenario.ties != Ties::default() || *fixes_ties).then_some(parsed.tie_rule()),
-        until: scenario.until.map(Into::into),
+        ties: (*ties != Ties::default() || *fixes_ties).then_some(*ties),
+        until: until.map(Into::into),
         cluster,
-        timing: scenario.timing.clone(),
-        images: scenario
-            .images
+        timing: timing.clone(),
+        images: images
             .iter()
-            .map(|(name, image)| {
-                let memory = image_memory.get(name).copied().unwrap_or_default();
-                (name.clone(), image::to_file(image, memory))
-            })
+            .map(|(name, image)| (name.clone(), image::to_file(image)))
             .collect_tree(),
         well_known_images: *uses_well_known_images,
-        files: scenario.files.clone(),
-        environment: scenario.environment.clone(),
+        files: files.clone(),
+        environment: environment.clone(),
         // The calls are among the steps.
         calls: BTreeMap::new(),
         workloads: workloads.clone(),
-        traffic: scenario
-            .traffic
+        traffic: traffic
             .iter()
-            .map(|client| traffic::to_file(client, scenario.until))
+            .map(|client| traffic::to_file(client, *until))
             .collect(),
-        steps: commentary
-            .notes
-            .steps_to_file(&scenario.steps, first_manager),
-        lesson: scenario
-            .lesson
+        steps: commentary.notes.steps_to_file(steps, first_manager),
+        lesson: lesson
             .as_ref()
-            .map(|lesson| lesson::to_file(lesson, teaching, scenario)),
-        expect: scenario
-            .expectations
+            .map(|lesson| lesson::to_file(lesson, parsed)),
+        expect: expectations
             .iter()
             .map(|expectation| expect::to_file(expectation, first_manager))
             .collect(),

@@ -1,6 +1,5 @@
 //! A whole scenario file, and the one way to read and to write it.
 
-use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
 use serde::{Serialize, Serializer};
@@ -11,19 +10,22 @@ use super::edit::EditSequence;
 use super::engines::ClusterEngines;
 use super::setting::LaterSettings;
 use super::{
-    MeasuredTopic, OperationFilter, Scenario, ScenarioFile, ScenarioVariant, Setting, Teaching,
-    variant,
+    AllowedChange, Existing, Expectation, Lesson, MeasuredTopic, NodeSetup, OperationFilter,
+    ScenarioFile, ScenarioVariant, Setting, Step, Timing, Translated, variant,
 };
-use crate::base::collections::{BTreeMap, FlatMap};
+use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::diagnostic::{Code, Diagnostics};
 use crate::base::mask::ValueMask;
+use crate::base::time::SimTime;
 use crate::base::yaml::{NodeRef, YamlDocument};
-use crate::state::chance::{ChoiceList, JoinOrder};
+use crate::node::traffic::ClientSetup;
+use crate::shell::HostShells;
+use crate::state::chance::{ChoiceList, JoinOrder, Ties};
 use crate::state::context::{ServiceOverrides, SharedPaths, ValueDigests, Workloads};
-use crate::state::engine::ImageMemory;
+use crate::state::engine::Image;
 use crate::state::model::{NodeRole, SpecEdit};
 
-/// Everything that a scenario file says. It dereferences to its [`Scenario`].
+/// Everything that a scenario file says. All names are resolved, and all defaults filled in.
 ///
 /// ```
 /// use swarmlab_core::scenario::ParsedScenario;
@@ -40,24 +42,46 @@ use crate::state::model::{NodeRole, SpecEdit};
     reason = "they come from independent keys"
 )]
 pub struct ParsedScenario {
-    /// The cluster, steps, traffic and expectations.
-    pub scenario: Scenario,
+    /// The title.
+    pub title: Option<String>,
+    /// The description.
+    pub description: Option<Translated>,
+    /// The seed of all random numbers.
+    pub seed: u64,
+    /// How the scheduler chooses among equally good nodes, and how races end.
+    pub ties: Ties,
+    /// The end of the run. If absent, the run ends when nothing is left to do after the last step.
+    pub until: Option<SimTime>,
+    /// The machines. Those that are part of the swarm from the start joined in this order.
+    pub nodes: Vec<NodeSetup>,
+    /// How many old tasks are kept per slot, if not docker's default.
+    pub task_history_limit: Option<i64>,
+    /// Objects that exist in the swarm from the start, other than nodes.
+    pub existing: Existing,
+    /// The durations of simulated operations.
+    pub timing: Timing,
+    /// The images, by name as written.
+    pub images: BTreeMap<String, Image>,
+    /// Files that commands can read, by name as written.
+    pub files: BTreeMap<String, String>,
+    /// Environment variables of the shell in which commands run.
+    pub environment: BTreeMap<String, String>,
+    /// Simulated clients, in file order.
+    pub traffic: Vec<ClientSetup>,
+    /// The steps, in order of time.
+    pub steps: Vec<Step>,
+    /// What a learner is asked to do, if it is a lesson.
+    pub lesson: Option<Lesson>,
+    /// The expectations, in file order.
+    pub expectations: Vec<Expectation>,
     /// Whether popular images behave as the real ones: the key `well_known_images`.
     pub uses_well_known_images: bool,
-    /// The versions of engines, such as `29.7.0`, by the name of the machine. The others have the
-    /// cluster's `engine`, or else 28.2.2.
-    pub engine_versions: BTreeMap<String, String>,
     /// The keys `engine` and `image_store`.
     pub(crate) engines: ClusterEngines,
     /// What is not left to the default or to the seed.
     pub choices: ChoiceList,
-    /// The keys `memory` and `leak` of the images that have one, by their names in
-    /// [`Scenario::images`].
-    pub(crate) image_memory: FlatMap<String, ImageMemory>,
     /// Whether `ties: by-name` is written out, which asks a search for that one draw.
     pub(crate) fixes_ties: bool,
-    /// Whether the ties that the seed draws have the real odds. Read it through [`Self::tie_rule`].
-    pub(crate) has_realistic_ties: bool,
     /// The key `cluster.join_order`.
     pub(crate) join_order: Option<JoinOrder>,
     /// The key `cluster.shared_paths`.
@@ -76,8 +100,6 @@ pub struct ParsedScenario {
     pub(crate) measure: Vec<MeasuredTopic>,
     pub(crate) commentary: Commentary,
     pub(crate) operations: OperationFilter,
-    /// The further keys of a lesson. They are written only with [`Scenario::lesson`].
-    pub(crate) teaching: Teaching,
 }
 
 /// The text of a scenario file, with values that override those in it. Any `&str` converts to one
@@ -297,28 +319,55 @@ impl ParsedScenario {
         copy
     }
 
+    /// The files and environment variables that commands start with.
+    pub fn client(&self) -> HostShells {
+        let addresses = self
+            .nodes
+            .iter()
+            .map(|node| (node.name.clone(), node.address.clone()));
+        let mut client = HostShells::with_addresses(addresses.collect_tree());
+
+        for (name, content) in &self.files {
+            client.give(name, content.as_str());
+        }
+        for (name, value) in &self.environment {
+            client.set_variable(name, value);
+        }
+        client
+    }
+
+    /// The node on which commands run by default; empty if there are no nodes.
+    pub fn first_manager(&self) -> &str {
+        super::first_manager(&self.nodes)
+    }
+
+    /// Returns the order in which the nodes joined. For an imported cluster it is unknown by
+    /// default, because a snapshot does not show whether its leader has seen the nodes join.
+    pub(crate) fn join_order_or_default(&self) -> JoinOrder {
+        self.join_order.unwrap_or(match self.existing.snapshot {
+            Some(_) => JoinOrder::Unknown,
+            None => JoinOrder::AsListed,
+        })
+    }
+
     /// Whether the scenario is a lesson with a closed world.
     pub(crate) fn is_closed(&self) -> bool {
-        self.teaching.is_closed && self.lesson.is_some()
+        self.lesson.as_ref().is_some_and(|it| it.is_closed)
+    }
+
+    /// Returns what the lesson lets a learner change.
+    pub(crate) fn allowed_changes(&self) -> &[AllowedChange] {
+        self.lesson.as_ref().map_or(&[], |it| &it.free)
+    }
+
+    /// Returns the stacks that the lesson deploys afresh, each with its file.
+    pub(crate) fn lesson_stacks(&self) -> impl Iterator<Item = (&String, &String)> {
+        self.lesson.iter().flat_map(|it| &it.stacks)
     }
 
     /// Whether popular images behave as the real ones.
     pub(crate) fn has_real_images(&self) -> bool {
         self.uses_well_known_images || self.is_closed()
-    }
-}
-
-impl Deref for ParsedScenario {
-    type Target = Scenario;
-
-    fn deref(&self) -> &Scenario {
-        &self.scenario
-    }
-}
-
-impl DerefMut for ParsedScenario {
-    fn deref_mut(&mut self) -> &mut Scenario {
-        &mut self.scenario
     }
 }
 

@@ -148,8 +148,14 @@ impl Setting {
     #[doc(hidden)]
     #[must_use]
     pub fn repeating_varied(self, unchanged: &ParsedScenario, varied: &ParsedScenario) -> Self {
-        let replaces_own_engines = unchanged.engine_versions != varied.engine_versions
-            || unchanged.engines.own_stores != varied.engines.own_stores;
+        let own_engines = |scenario: &ParsedScenario| -> Vec<_> {
+            let engines = scenario
+                .nodes
+                .iter()
+                .map(|it| (it.engine_version.clone(), it.image_store));
+            engines.filter(|it| *it != (None, None)).collect()
+        };
+        let replaces_own_engines = own_engines(unchanged) != own_engines(varied);
         let edit = self.as_edit(varied);
         if replaces_own_engines && edit.is_some_and(|it| it.chooses_engine()) {
             let name = edit::ALL_ENGINES.to_owned();

@@ -2,7 +2,8 @@
 
 use super::action::{Action, StepFile, Verb};
 use super::check::{Checker, DefinedNames};
-use super::commentary::{StepNotes, english_as_written};
+use super::commentary::{StepNotes, as_written};
+use super::lesson::Translated;
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::diagnostic::{Code, Span, quoted_list};
 use crate::base::time::SimTime;
@@ -21,7 +22,7 @@ pub struct Step {
     /// Whether the command is expected to fail. If it succeeds, that counts as a failure.
     pub fails: bool,
     /// A note for the reader.
-    pub note: Option<String>,
+    pub note: Option<Translated>,
     /// The step's position in the file.
     pub span: Span,
     /// The position of the command or operand, for errors found during the run.
@@ -43,7 +44,7 @@ impl Step {
 }
 
 /// Converts steps and sorts them by time; steps at the same time keep their file order.
-/// `notes` receives what a [`Step`] has no field for. Without it, a note cannot stand alone.
+/// `notes` receives the notes that stand alone. Without it, there can be none.
 pub(super) fn from_file(
     files: &[StepFile],
     tree: Option<NodeRef<'_>>,
@@ -63,12 +64,10 @@ pub(super) fn from_file(
 
         if let Some(notes) = notes.as_deref_mut()
             && let Some(note) = &file.note
+            && is_lone_note(tree)
         {
-            if is_lone_note(tree) {
-                notes.add_lone(at, note);
-                continue;
-            }
-            notes.add_translations(at, note);
+            notes.add_lone(at, note);
+            continue;
         }
 
         // The code `StepOrder` makes this a mere warning, of which one is enough.
@@ -90,7 +89,7 @@ pub(super) fn from_file(
                 note: file
                     .note
                     .as_ref()
-                    .map(|note| english_as_written(note, tree.get("note"))),
+                    .map(|note| as_written(note, tree.get("note"))),
                 span: tree.span(),
                 place: tree
                     .get(entry.key)
@@ -309,7 +308,7 @@ pub(super) fn to_file(step: &Step, first_manager: &str) -> StepFile {
     let mut file = StepFile {
         at: Some(step.at.into()),
         fails: step.fails,
-        note: step.note.clone().map(Into::into),
+        note: step.note.clone(),
         ..StepFile::default()
     };
     file.set_action(&step.action);

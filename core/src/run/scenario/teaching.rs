@@ -1,43 +1,16 @@
-//! The keys of a lesson that [`Lesson`](super::Lesson) has no fields for: what identifies it, what
-//! it explains, and how it is judged and tested.
+//! How a lesson is judged and tested: the help that was used, the answers that its test makes up, and
+//! the checks of the keys for these.
 
 use super::check::{Checker, DefinedNames};
 use super::freedom::AllowedChangeError;
-use super::lesson::Translated;
-use super::{AllowedChange, Scenario, Step};
-use crate::base::collections::BTreeMap;
+use super::lesson::Lesson;
+use super::{AllowedChange, Step};
 use crate::base::diagnostic::Code;
 use crate::base::time::SimTime;
 use crate::base::yaml::NodeRef;
 
 /// The revision of a lesson that names none.
 pub(crate) const FIRST_REVISION: u32 = 1;
-
-/// What a lesson says beside its task.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Teaching {
-    pub(crate) id: Option<String>,
-    pub(crate) revision: Option<u32>,
-    pub(crate) concept: Translated,
-    pub(crate) demo: String,
-    pub(crate) explanation: Translated,
-    /// Why the right answer to the question is right.
-    pub(crate) because: Translated,
-    /// The nodes of which any may be the one that fails.
-    pub(crate) any_of: Vec<String>,
-    /// The reasons for exemptions, by [`AnswerKind::key`].
-    pub(crate) exempt: BTreeMap<String, String>,
-    pub(crate) chapter_title: Translated,
-    pub(crate) captions: Vec<Translated>,
-    pub(crate) is_closed: bool,
-    pub(crate) free: Vec<AllowedChange>,
-    /// The programs of images, by name or repository.
-    pub(crate) programs: BTreeMap<String, Vec<String>>,
-    /// The files that are deployed afresh, by the name of their stack.
-    pub(crate) stacks: BTreeMap<String, String>,
-    /// The help that the learner has used, if the file is a hand-in.
-    pub(crate) help: Option<HelpUsed>,
-}
 
 /// The help that a learner has asked for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -131,7 +104,7 @@ impl AnswerKind {
     }
 }
 
-impl Teaching {
+impl Lesson {
     /// The node of `any_of` that a fault strikes once the lesson has begun.
     pub(crate) fn failing_node(&self, steps: &[Step], begins: SimTime) -> Option<&String> {
         steps
@@ -163,7 +136,7 @@ impl Teaching {
     /// Checks `id`, `revision`, `any_of` and `exempt`. `tree` is the key `lesson`.
     pub(super) fn check(
         &self,
-        scenario: &Scenario,
+        steps: &[Step],
         tree: NodeRef<'_>,
         names: &DefinedNames,
         checker: &mut Checker<'_>,
@@ -182,7 +155,7 @@ impl Teaching {
             checker.error(Code::InvalidValue, tree.value_span("revision"), message);
         }
 
-        self.check_any_of(&scenario.steps, tree, names, checker);
+        self.check_any_of(steps, tree, names, checker);
         if let Some(exempt_tree) = tree.get("exempt") {
             self.check_exemptions(exempt_tree, checker);
         }

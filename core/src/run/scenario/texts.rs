@@ -57,12 +57,11 @@ impl ExperimentTexts {
         }
         notes.order_by_key(|note| note.at_ns);
 
-        let description = scenario.description.as_deref();
         Self {
             question: commentary.question.clone(),
             measure: scenario.measure.iter().map(ToString::to_string).collect(),
             notes,
-            conclusion: description.map(|english| commentary.description_to_file(english)),
+            conclusion: scenario.description.clone(),
             is_outdated: commentary.is_outdated,
         }
     }
@@ -74,18 +73,15 @@ impl ExperimentTexts {
 
         let shared_notes = self.notes_of(None);
         let commentary = &mut scenario.commentary;
-        commentary
-            .notes
-            .replace(&mut scenario.scenario.steps, shared_notes);
+        commentary.notes.replace(&mut scenario.steps, shared_notes);
         for (index, variant) in scenario.variants.iter_mut().enumerate() {
             let notes = self.notes_of(Some(index));
             variant.notes.replace(&mut variant.steps, notes);
         }
 
-        commentary.set_description(self.conclusion.as_ref());
         commentary.question = self.question;
         commentary.is_outdated = self.is_outdated;
-        scenario.description = self.conclusion.map(|it| it.english().to_owned());
+        scenario.description = self.conclusion;
         Ok(scenario)
     }
 

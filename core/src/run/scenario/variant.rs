@@ -10,7 +10,7 @@ use super::edit::EditSequence;
 use super::edit::{EditError, ScenarioEdit};
 use super::expect::{self, ExpectFile};
 use super::setting::ChosenVariant;
-use super::{Expectation, ParsedScenario, STEP_COUNT_MAX, Scenario, Step, step};
+use super::{Expectation, ParsedScenario, STEP_COUNT_MAX, Step, step};
 use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::{Code, Diagnostics, Span};
 use crate::base::yaml::NodeRef;
@@ -141,11 +141,11 @@ impl ParsedScenario {
     }
 
     /// Adds the files that `load_files` gives to each variant.
-    pub(crate) fn load_variant_files(&mut self, load_files: &dyn Fn(&mut Scenario)) {
+    pub(crate) fn load_variant_files(&mut self, load_files: &dyn Fn(&mut ParsedScenario)) {
         let mut files = Vec::new();
         for mut variant in self.plain_variants() {
             load_files(&mut variant);
-            files.extend(variant.scenario.files);
+            files.extend(variant.files);
         }
         self.files.extend(files);
     }

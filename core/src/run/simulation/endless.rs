@@ -57,7 +57,7 @@ impl RestartActivity {
     /// Returns `None` if the swarm is busy with anything but loops that their policies do not end.
     fn of(swarm: &Swarm) -> Option<Self> {
         let context = &swarm.kernel;
-        let uses_memory = !context.image_memory.is_empty();
+        let uses_memory = context.tracks_memory;
         let mut activity = Self {
             services: FlatSet::new(),
             is_mid_round: false,

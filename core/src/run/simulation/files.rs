@@ -2,7 +2,7 @@
 
 use crate::base::collections::BTreeSet;
 use crate::docker::call::DryRun;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::shell::{Call, HostShells, Line, WORKING_DIRECTORY, absolute};
 
 /// Gives a scenario the files that its lines read, and those that these refer to. A file that
@@ -10,13 +10,13 @@ use crate::shell::{Call, HostShells, Line, WORKING_DIRECTORY, absolute};
 ///
 /// Names are relative to the folder of the scenario. One that ends with a slash asks whether `cd`
 /// can enter a folder: any text says that it can.
-pub fn bring_files(scenario: &mut Scenario, read: impl FnMut(&str) -> Option<String>) {
+pub fn bring_files(scenario: &mut ParsedScenario, read: impl FnMut(&str) -> Option<String>) {
     bring_files_of(scenario, &[], read);
 }
 
 /// Like [`bring_files`], with further lines that are typed at the first manager after the steps.
 pub(crate) fn bring_files_of(
-    scenario: &mut Scenario,
+    scenario: &mut ParsedScenario,
     extra_lines: &[Line],
     mut read: impl FnMut(&str) -> Option<String>,
 ) {
@@ -31,7 +31,7 @@ pub(crate) fn bring_files_of(
 }
 
 /// The files that the lines of a scenario read and that it does not provide.
-pub fn missing_files(scenario: &Scenario) -> Vec<String> {
+pub fn missing_files(scenario: &ParsedScenario) -> Vec<String> {
     let mut names = Vec::new();
     let mut note_missing = |name: &str| {
         let is_folder = name.ends_with('/');
@@ -53,14 +53,14 @@ pub(crate) struct FollowedLines {
 }
 
 /// Runs the lines of a scenario dry.
-pub(crate) fn follow_lines(scenario: &Scenario) -> FollowedLines {
+pub(crate) fn follow_lines(scenario: &ParsedScenario) -> FollowedLines {
     follow_calls(scenario, &[], &mut |_, _| {})
 }
 
 /// Runs the lines of a scenario and some further ones dry. `on_call` gets each call of a program,
 /// and the client as that program finds it.
 pub(crate) fn follow_calls(
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     extra_lines: &[Line],
     on_call: &mut dyn FnMut(&Call, &HostShells),
 ) -> FollowedLines {
@@ -69,7 +69,7 @@ pub(crate) fn follow_calls(
 
 /// Runs lines dry, in order, and asks once for each file that the scenario does not provide.
 fn follow(
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     extra_lines: &[Line],
     read: &mut dyn FnMut(&str) -> Option<String>,
     on_call: &mut dyn FnMut(&Call, &HostShells),

@@ -6,7 +6,7 @@ use super::existing::earlier_spec;
 use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::ids::{NodeId, NodeIdentity};
 use crate::base::time::{SECOND, SimTime};
-use crate::run::scenario::{Action, Existing, ImportedService, ImportedState, Scenario};
+use crate::run::scenario::{Action, Existing, ImportedService, ImportedState, ParsedScenario};
 use crate::state::api;
 use crate::state::context::Context;
 use crate::state::engine::{Content, split_name};
@@ -19,7 +19,7 @@ use crate::state::registry::{familiar, local_name};
 use crate::swarm::OldTask;
 
 /// What the real cluster calls the nodes that are part of the swarm, in their order.
-pub(super) fn identities(scenario: &Scenario, snapshot: &ImportedState) -> Vec<NodeIdentity> {
+pub(super) fn identities(scenario: &ParsedScenario, snapshot: &ImportedState) -> Vec<NodeIdentity> {
     let joined = scenario.nodes.iter().filter(|it| it.joined);
     let identity = |name: &str| {
         let node = snapshot.nodes.get(name)?;
@@ -35,7 +35,7 @@ pub(super) fn identities(scenario: &Scenario, snapshot: &ImportedState) -> Vec<N
 
 /// The state of a node that the managers know to be down. Without the step that powers it off, the
 /// node is up again.
-pub(super) fn state_of(scenario: &Scenario, name: &str) -> Option<NodeState> {
+pub(super) fn state_of(scenario: &ParsedScenario, name: &str) -> Option<NodeState> {
     let snapshot = scenario.existing.snapshot.as_ref()?;
     let state = snapshot.nodes.get(name)?.state?;
     let crashes_at_start = scenario
@@ -64,7 +64,7 @@ pub(super) fn configure(cluster: &mut Cluster, snapshot: &ImportedState) {
 /// Also replaces `context.observed`, and gives the registry the tags of the snapshot.
 pub(super) fn restore(
     context: &mut Context,
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     nodes: &[NodeId],
 ) -> Vec<OldTask> {
     let hostnames = scenario

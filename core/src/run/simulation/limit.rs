@@ -4,7 +4,7 @@ use super::stage::BudgetUsage;
 use super::{End, Input, OVERTIME_NS, Simulation};
 use crate::base::budget::{Budget, BudgetPart, Meter};
 use crate::base::time::SimTime;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::state::message::{Message, fault};
 
 /// How far a simulation may run.
@@ -83,7 +83,7 @@ impl Simulation {
 
     /// Turns this into the run of a console, which sheds its records, so that they do not count as
     /// memory.
-    pub(crate) fn into_session(mut self, scenario: &Scenario) -> Self {
+    pub(crate) fn into_session(mut self, scenario: &ParsedScenario) -> Self {
         let keeps_records = false;
         self.history
             .amend(|stage| stage.account = BudgetUsage::new(&scenario.traffic, keeps_records));

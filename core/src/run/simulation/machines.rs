@@ -14,6 +14,7 @@ use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::docker::cli::ClientRelease;
 use crate::run::scenario::{NodeSetup, ParsedScenario};
+use crate::state::engine::EngineRelease;
 use crate::state::engine::Hosts;
 use crate::state::engine::bugs::EngineVersion;
 use crate::state::model::{Labels, Node, NodeDescription};
@@ -24,7 +25,8 @@ pub(super) struct Machines {
     setups: Arc<[NodeSetup]>,
     /// The setups before any engine was restarted with other labels.
     first_setups: Arc<[NodeSetup]>,
-    engine_versions: Arc<BTreeMap<String, String>>,
+    /// The key `engine` of the cluster.
+    engine: Option<EngineRelease>,
     by_name: Arc<BTreeMap<String, usize>>,
     states: Vec<MachineState>,
 }
@@ -76,7 +78,7 @@ impl Machines {
             by_name: Arc::new(names.zip(0..).collect_tree()),
             first_setups: Arc::clone(&setups),
             setups,
-            engine_versions: Arc::new(scenario.stated_engine_versions()),
+            engine: scenario.engines.choice,
         }
     }
 
@@ -117,18 +119,18 @@ impl Machines {
 
     /// What the machine reports about itself.
     pub(super) fn description(&self, machine: Machine) -> NodeDescription {
-        setup::description(self.setup(machine), &self.engine_versions)
+        setup::description(self.setup(machine), self.engine)
     }
 
     /// The docker client that the machine has.
     pub(super) fn docker_client(&self, machine: Machine) -> ClientRelease {
-        let version = self.engine_versions.get(&self.setup(machine).name);
-        ClientRelease::beside(version.and_then(|it| EngineVersion::parse(it)))
+        let version = self.setup(machine).stated_version_in(self.engine);
+        ClientRelease::beside(version.and_then(|it| EngineVersion::parse(&it)))
     }
 
     /// The node object of one of the machines.
     pub(super) fn new_node(&self, setup: &NodeSetup) -> Node {
-        setup::node(setup, &self.engine_versions)
+        setup::node(setup, self.engine)
     }
 
     /// The membership of a machine.

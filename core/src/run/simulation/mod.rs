@@ -63,7 +63,7 @@ pub use files::{bring_files, missing_files};
 pub(crate) use files::{bring_files_of, follow_calls, follow_lines};
 pub(crate) use limit::{HaltReason, RunLimit, excess_of};
 pub use lines::{FailedLine, IdleFault};
-pub use options::{Options, RunOptions};
+pub use options::RunOptions;
 pub(crate) use prepared::Prepared;
 pub(crate) use setup::{BUILT_IN, STORAGE};
 pub use stage::{ContainerShell, Stage};

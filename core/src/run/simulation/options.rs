@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use crate::base::budget::Budget;
 use crate::base::time::SimTime;
-use crate::run::scenario::{ParsedScenario, Scenario};
-use crate::state::chance::TieRule;
-use crate::state::context::{Amendment, Choices, Ties};
+use crate::run::scenario::ParsedScenario;
+use crate::state::chance::Ties;
+use crate::state::context::{Amendment, Choices};
 
 /// How a scenario is run. Start from [`RunOptions::default`], and set the fields that matter.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,8 +40,6 @@ pub struct RunOptions {
     pub report_delay_ns: Option<u64>,
     /// Keep every choice, for [`choices_made`](super::Simulation::choices_made).
     pub notes_choices: bool,
-    /// The rule that replaces that of the scenario, unless `ties` does.
-    pub(crate) tie_rule: Option<TieRule>,
     /// From this time on, a run for an `Outcome` ends if only endless restart loops are left.
     pub(crate) loops_until: Option<SimTime>,
     /// With `forget_past`, still log the details from which the moments are read.
@@ -50,9 +48,8 @@ pub struct RunOptions {
 
 impl RunOptions {
     /// Returns the rule for ties in a run of a scenario.
-    pub(crate) fn tie_rule_of(&self, scenario: &ParsedScenario) -> TieRule {
-        let given = self.ties.map(TieRule::from).or(self.tie_rule);
-        given.unwrap_or_else(|| scenario.tie_rule())
+    pub(crate) fn ties_of(&self, scenario: &ParsedScenario) -> Ties {
+        self.ties.unwrap_or(scenario.ties)
     }
 
     /// Whether these options, or else the scenario, explicitly ask for ties by name.
@@ -64,12 +61,12 @@ impl RunOptions {
     /// Whether these options set a seed, or otherwise ask for another run than the scenario's own.
     pub(crate) fn changes_run_of(&self, scenario: &ParsedScenario) -> bool {
         self.seed.is_some()
-            || self.tie_rule_of(scenario) != scenario.tie_rule()
+            || self.ties_of(scenario) != scenario.ties
             || self.until.or(scenario.until) != scenario.until
     }
 
     /// Gives a scenario the seed, the ties and the end that override its own.
-    pub fn put_into(&self, scenario: &mut Scenario) {
+    pub fn put_into(&self, scenario: &mut ParsedScenario) {
         scenario.seed = self.seed.unwrap_or(scenario.seed);
         scenario.ties = self.ties.unwrap_or(scenario.ties);
         scenario.until = self.until.or(scenario.until);
@@ -77,8 +74,7 @@ impl RunOptions {
 }
 
 impl ParsedScenario {
-    /// Takes the seed, the ties and the end from some options. Unlike [`RunOptions::put_into`],
-    /// this also replaces `ties: realistic` by `seeded`. If the run becomes another one, the
+    /// Takes the seed, the ties and the end from some options. If the run becomes another one, the
     /// scenario loses its `question` and the notes that stand alone.
     pub fn override_with(&mut self, options: &RunOptions) {
         if options.seed.is_some() {
@@ -87,7 +83,6 @@ impl ParsedScenario {
             self.drop_commentary();
         }
 
-        self.set_tie_rule(options.tie_rule_of(self));
         options.put_into(self);
     }
 
@@ -102,7 +97,21 @@ impl ParsedScenario {
 
 impl Default for RunOptions {
     fn default() -> Self {
-        Options::default().into()
+        Self {
+            seed: None,
+            ties: None,
+            until: None,
+            amendment: Amendment::default(),
+            forget_past: false,
+            hand_over_records: false,
+            untraced: false,
+            budget: Budget::RUN,
+            choices: None,
+            report_delay_ns: None,
+            notes_choices: false,
+            loops_until: None,
+            keeps_moments: false,
+        }
     }
 }
 
@@ -111,49 +120,6 @@ impl From<Budget> for RunOptions {
         Self {
             budget,
             ..Self::default()
-        }
-    }
-}
-
-/// The part of [`RunOptions`] that programs can write as a literal, and that the input of a batch
-/// has. It gets no further fields.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Options {
-    /// Override the scenario's random seed.
-    pub seed: Option<u64>,
-    /// Override how ties are broken.
-    pub ties: Option<Ties>,
-    /// Override the end of the run.
-    pub until: Option<SimTime>,
-    /// Settings added to all services, regardless of their commands.
-    pub amendment: Amendment,
-    /// Keep only the current state: no records and no earlier moments.
-    pub forget_past: bool,
-    /// With `forget_past`, still collect records, to be fetched with
-    /// [`take_records`](super::Simulation::take_records).
-    pub hand_over_records: bool,
-    /// Record nothing, for runs of which only the expectations count: there are no records and no
-    /// fingerprint.
-    pub untraced: bool,
-}
-
-impl From<Options> for RunOptions {
-    fn from(options: Options) -> Self {
-        Self {
-            seed: options.seed,
-            ties: options.ties,
-            until: options.until,
-            amendment: options.amendment,
-            forget_past: options.forget_past,
-            hand_over_records: options.hand_over_records,
-            untraced: options.untraced,
-            budget: Budget::RUN,
-            choices: None,
-            report_delay_ns: None,
-            notes_choices: false,
-            tie_rule: None,
-            loops_until: None,
-            keeps_moments: false,
         }
     }
 }

@@ -19,12 +19,11 @@ pub(crate) struct Prepared {
 
 impl Prepared {
     pub(crate) fn new(scenario: &ParsedScenario) -> Self {
-        let engine_versions = scenario.stated_engine_versions();
         let joined = scenario.nodes.iter().filter(|machine| machine.joined);
         Self {
             steps: scenario.steps.iter().cloned().map(Into::into).collect(),
             nodes: joined
-                .map(|machine| setup::node(machine, &engine_versions))
+                .map(|machine| setup::node(machine, scenario.engines.choice))
                 .collect(),
         }
     }

@@ -7,16 +7,16 @@ use super::prepared::{Prepared, StagedStep};
 use super::stage::BudgetUsage;
 use super::{RunOptions, Stage, existing, imported};
 use crate::base::budget::Meter;
-use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, FlatMap, StableSort as _};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, StableSort as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::base::ids::NodeId;
 use crate::base::units::Duration;
-use crate::run::scenario::{NodeSetup, ParsedScenario, Scenario};
+use crate::run::scenario::{NodeSetup, ParsedScenario};
 use crate::shell::Line;
-use crate::state::chance::{Explorer, JoinOrder, TieRule};
+use crate::state::chance::{Explorer, JoinOrder, Ties};
 use crate::state::context::{Components, Settings};
-use crate::state::engine::{ENGINE_VERSION, ImageBackend};
-use crate::state::engine::{EngineTiming, ImageMemory};
+use crate::state::engine::EngineTiming;
+use crate::state::engine::{EngineRelease, ImageBackend};
 use crate::state::model::{
     Annotations, Cluster, Engine, Meta, Network, NetworkSpec, Node, NodeCsiInfo, NodeDescription,
     NodeRole, NodeSpec, NodeState, NodeStatus, OVERLAY, PREDEFINED_LABEL, Plugin, Resources,
@@ -75,7 +75,7 @@ pub(super) fn build_stage(
     configure_edits(&mut swarm, scenario);
     swarm.kernel.meter = Meter::new(options.budget);
     configure_hosts(&mut swarm, scenario);
-    swarm.set_image_memory(image_memory(scenario));
+    swarm.track_memory();
     swarm.kernel.shared_paths = scenario.shared_paths.clone();
     swarm.kernel.digests = Arc::clone(&scenario.digests);
     swarm.kernel.workloads = scenario.workloads.clone();
@@ -108,9 +108,9 @@ pub(super) fn build_stage(
 }
 
 fn settings(scenario: &ParsedScenario, options: &RunOptions) -> Settings {
-    let settings = Settings {
+    Settings {
         seed: options.seed.unwrap_or(scenario.seed),
-        ties: options.tie_rule_of(scenario).into(),
+        ties: options.ties_of(scenario),
         components: Components::ALL,
         timing: EngineTiming {
             report_delay_ns: options.report_delay_ns,
@@ -126,17 +126,8 @@ fn settings(scenario: &ParsedScenario, options: &RunOptions) -> Settings {
         paths: paths(scenario),
         keep_records: !options.forget_past || options.hand_over_records,
         is_traced: !options.untraced,
-    };
-    settings.with_well_known_images(scenario.has_real_images())
-}
-
-/// Returns the memory of the images that state it, by their keys in the settings.
-fn image_memory(scenario: &ParsedScenario) -> FlatMap<String, ImageMemory> {
-    let stated = scenario.image_memory.iter().filter_map(|(name, &memory)| {
-        let image = scenario.images.get(name)?;
-        Some((image_key(name, image), memory))
-    });
-    stated.collect()
+        uses_well_known_images: scenario.has_real_images(),
+    }
 }
 
 /// Gives the machines their network, their files, and the ports that other programs have taken.
@@ -146,10 +137,11 @@ fn configure_hosts(swarm: &mut Swarm, scenario: &ParsedScenario) {
     }
     swarm.kernel.client = scenario.client();
 
-    let names = scenario.nodes.iter().map(|setup| &setup.name);
+    let nodes = scenario.nodes.iter();
     let with_containerd =
-        names.filter(|name| scenario.image_store_of(name) == ImageBackend::Containerd);
-    swarm.kernel.hosts.with_containerd = Arc::new(with_containerd.cloned().collect());
+        nodes.filter(|it| scenario.image_store_of(it) == ImageBackend::Containerd);
+    swarm.kernel.hosts.with_containerd =
+        Arc::new(with_containerd.map(|it| it.name.clone()).collect());
 
     for setup in &scenario.nodes {
         for &port in &setup.ports_taken {
@@ -189,7 +181,7 @@ fn create_cluster(
     nodes
 }
 
-fn configure_cluster(cluster: &mut Cluster, scenario: &Scenario) {
+fn configure_cluster(cluster: &mut Cluster, scenario: &ParsedScenario) {
     if let Some(snapshot) = &scenario.existing.snapshot {
         imported::configure(cluster, snapshot);
     }
@@ -204,7 +196,7 @@ fn configure_cluster(cluster: &mut Cluster, scenario: &Scenario) {
 fn configure_ties(swarm: &mut Swarm, scenario: &ParsedScenario, options: &RunOptions) {
     let join_order = scenario.join_order_or_default();
     swarm.kernel.chance.is_join_order_unknown = join_order == JoinOrder::Unknown;
-    if options.tie_rule_of(scenario) == TieRule::Realistic {
+    if options.ties_of(scenario) == Ties::Realistic {
         swarm.use_realistic_ties(join_order);
     }
 }
@@ -257,7 +249,7 @@ pub(super) fn create_networks(tx: &mut Transaction<'_>) {
 }
 
 /// Paths that exist only on some machines.
-fn paths(scenario: &Scenario) -> BTreeMap<String, BTreeSet<String>> {
+fn paths(scenario: &ParsedScenario) -> BTreeMap<String, BTreeSet<String>> {
     let mut paths: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for setup in &scenario.nodes {
         for path in &setup.paths {
@@ -298,10 +290,7 @@ fn predefined(name: &str) -> Network {
 }
 
 /// The node description that a machine reports.
-pub(super) fn description(
-    setup: &NodeSetup,
-    engine_versions: &BTreeMap<String, String>,
-) -> NodeDescription {
+pub(super) fn description(setup: &NodeSetup, engine: Option<EngineRelease>) -> NodeDescription {
     // The labels of a node are the topology of its cluster volume drivers.
     let storage_plugins = setup.plugins.iter().filter(|it| it.kind == STORAGE);
     let csi_info = storage_plugins.map(|plugin| {
@@ -321,10 +310,7 @@ pub(super) fn description(
             generic: setup.generic.clone(),
         }),
         engine: Some(Engine {
-            engine_version: engine_versions
-                .get(&setup.name)
-                .map_or(ENGINE_VERSION, String::as_str)
-                .to_owned(),
+            engine_version: setup.version_in(engine),
             labels: setup.engine_labels.clone(),
             plugins: engine_plugins(setup),
         }),
@@ -349,7 +335,7 @@ fn engine_plugins(setup: &NodeSetup) -> Vec<Plugin> {
 }
 
 /// The node object of a machine.
-pub(super) fn node(setup: &NodeSetup, engine_versions: &BTreeMap<String, String>) -> Node {
+pub(super) fn node(setup: &NodeSetup, engine: Option<EngineRelease>) -> Node {
     Node {
         listen_port: None,
         id: NodeId(0),
@@ -362,7 +348,7 @@ pub(super) fn node(setup: &NodeSetup, engine_versions: &BTreeMap<String, String>
             desired_role: setup.role,
             availability: setup.availability,
         },
-        description: Some(Arc::new(description(setup, engine_versions))),
+        description: Some(Arc::new(description(setup, engine))),
         status: NodeStatus {
             state: NodeState::Ready,
             addr: setup.address.clone(),
@@ -379,15 +365,17 @@ fn configure_edits(swarm: &mut Swarm, scenario: &ParsedScenario) {
     swarm.kernel.edits = scenario.edits.as_slice().into();
     swarm.kernel.mask = scenario.mask.clone();
     swarm.kernel.overrides = scenario.overrides.clone().into();
-    if scenario.is_closed() {
-        swarm.kernel.lesson_programs = Some(scenario.teaching.programs.clone().into());
+    if let Some(lesson) = &scenario.lesson
+        && lesson.is_closed
+    {
+        swarm.kernel.lesson_programs = Some(lesson.programs.clone().into());
     }
     if !scenario.variants.is_empty() {
         swarm.kernel.unplayed_variants = scenario.variant_names().map(str::to_owned).collect();
     }
 }
 
-fn timing(scenario: &Scenario) -> EngineTiming {
+fn timing(scenario: &ParsedScenario) -> EngineTiming {
     let default = EngineTiming::default();
     let given = &scenario.timing;
     let ns_or = |given: Option<Duration>, default_ns| given.map_or(default_ns, |given| given.0);
@@ -406,7 +394,7 @@ fn timing(scenario: &Scenario) -> EngineTiming {
 }
 
 /// Features of the scenario that cannot be simulated.
-fn problems(scenario: &Scenario, steps: &[StagedStep]) -> Diagnostics {
+fn problems(scenario: &ParsedScenario, steps: &[StagedStep]) -> Diagnostics {
     let mut problems = Diagnostics::new();
 
     let heartbeat_period = scenario.timing.heartbeat_period;

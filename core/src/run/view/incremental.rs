@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::{CutView, NodeView, NodeViewInputs, View};
 use crate::base::ids::NodeId;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
 use crate::run::view;
 use crate::state::model::Version;
@@ -51,7 +51,7 @@ struct ViewCacheKey {
 }
 
 impl ViewCacheKey {
-    fn new(simulation: &Simulation, scenario: &Scenario) -> Self {
+    fn new(simulation: &Simulation, scenario: &ParsedScenario) -> Self {
         let context = &simulation.swarm().kernel;
         Self {
             store: context.store.version(),
@@ -65,7 +65,7 @@ impl ViewCacheKey {
 impl IncrementalView {
     /// Returns the current view, usually with only the nodes that changed since the last call.
     /// Returns `None` if nothing has changed.
-    pub fn look(&mut self, simulation: &Simulation, scenario: &Scenario) -> Option<News> {
+    pub fn look(&mut self, simulation: &Simulation, scenario: &ParsedScenario) -> Option<News> {
         let nodes = view::node_view_inputs(simulation);
         let has_lost_node = self
             .nodes

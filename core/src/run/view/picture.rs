@@ -10,7 +10,7 @@ use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::escape;
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::{MILLISECOND, SECOND, SimTime, format_duration};
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
 use crate::run::view;
 use crate::state::model::{Availability, NodeState, Task, TaskState};
@@ -52,7 +52,7 @@ const BOLD: &str = "font-weight=\"600\"";
 
 /// Draws the cluster at the current moment of a simulation: each node with its state and tasks, and
 /// a legend. `scenario` gives the title.
-pub fn svg(simulation: &Simulation, scenario: &Scenario) -> String {
+pub fn svg(simulation: &Simulation, scenario: &ParsedScenario) -> String {
     draw(simulation, scenario, &cards(simulation))
 }
 
@@ -61,7 +61,7 @@ pub fn svg(simulation: &Simulation, scenario: &Scenario) -> String {
 pub(crate) fn svg_of_change(
     before: &Store,
     simulation: &Simulation,
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
 ) -> String {
     let mut cards = cards(simulation);
     for card in &mut cards {
@@ -71,7 +71,7 @@ pub(crate) fn svg_of_change(
 }
 
 /// Returns the SVG document: a heading, the cards in a grid, and a legend.
-fn draw(simulation: &Simulation, scenario: &Scenario, cards: &[Card]) -> String {
+fn draw(simulation: &Simulation, scenario: &ParsedScenario, cards: &[Card]) -> String {
     // The cards form a square, as far as the columns suffice.
     let columns = (1..COLUMN_COUNT_MAX)
         .find(|count| count * count >= cards.len())

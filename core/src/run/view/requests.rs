@@ -13,7 +13,7 @@ use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::node::traffic::{ClientSetup, TrafficTarget};
 use crate::run::report::traffic::{Latency, RequestFailure, is_updated};
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
 use crate::state::context::{Record, RecordKind};
 use crate::state::request_stats::{Counts, INTERVAL_NS, Interval};
@@ -100,7 +100,7 @@ pub struct Pulse {
 
 /// Returns each client's requests in the current second. If those are not recorded yet and the
 /// client is still sending, returns those of the previous second.
-pub fn requests(simulation: &Simulation, scenario: &Scenario) -> Vec<Requests> {
+pub fn requests(simulation: &Simulation, scenario: &ParsedScenario) -> Vec<Requests> {
     let now = simulation.moment().time;
     let this_second = SimTime(now.0 / INTERVAL_NS * INTERVAL_NS);
     let previous_second = SimTime(this_second.0.saturating_sub(INTERVAL_NS));

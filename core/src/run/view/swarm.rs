@@ -14,7 +14,7 @@ use crate::base::time::MILLISECOND;
 use crate::docker::cli::print::ManagerStatus;
 use crate::docker::daemon::manager_status;
 use crate::node::agent::Agent;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
 use crate::state::model::{Node, PortConfig, PublishMode, Service, ServiceMode, Task, TaskState};
@@ -195,7 +195,7 @@ pub struct ServiceView {
 pub const TASK_ROW_LENGTH: u32 = 8;
 
 /// The view of a simulation. Machines that have not joined the swarm come from `scenario`.
-pub fn view(simulation: &Simulation, scenario: &Scenario) -> View {
+pub fn view(simulation: &Simulation, scenario: &ParsedScenario) -> View {
     View {
         nodes: node_view_inputs(simulation)
             .iter()
@@ -206,7 +206,7 @@ pub fn view(simulation: &Simulation, scenario: &Scenario) -> View {
 }
 
 /// The view without its nodes.
-pub(super) fn view_without_nodes(simulation: &Simulation, scenario: &Scenario) -> View {
+pub(super) fn view_without_nodes(simulation: &Simulation, scenario: &ParsedScenario) -> View {
     let store = &simulation.swarm().kernel.store;
     let joined: BTreeSet<&str> = store.nodes().map(|node| node.hostname()).collect_tree();
     let machines = scenario
@@ -217,7 +217,10 @@ pub(super) fn view_without_nodes(simulation: &Simulation, scenario: &Scenario) -
 
     View {
         title: scenario.title.clone(),
-        description: scenario.description.clone(),
+        description: scenario
+            .description
+            .as_ref()
+            .map(|it| it.english().to_owned()),
         machines: machines.cloned().collect(),
         services: store
             .services()
@@ -230,7 +233,7 @@ pub(super) fn view_without_nodes(simulation: &Simulation, scenario: &Scenario) -
     }
 }
 
-pub(super) fn stopped_machines(simulation: &Simulation, scenario: &Scenario) -> Vec<String> {
+pub(super) fn stopped_machines(simulation: &Simulation, scenario: &ParsedScenario) -> Vec<String> {
     let swarm = simulation.swarm();
     let is_down_and_removed =
         |node: NodeId| !swarm.is_up(node) && swarm.kernel.store.node(node).is_none();

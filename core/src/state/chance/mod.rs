@@ -4,7 +4,7 @@
 //! A component that comes to such a point asks the [`Chooser`]. The answer is the first of these:
 //!
 //! 1. what the list of the run says about it, if that is possible there (`list`, `lot`, `ledger`);
-//! 2. a draw from the seed: for times and crashes always, for orders and races if the [`TieRule`]
+//! 2. a draw from the seed: for times and crashes always, for orders and races if the [`Ties`]
 //!    says so;
 //! 3. the default: the order of names, or the first outcome of a race.
 //!
@@ -36,7 +36,7 @@ pub(crate) use lot::ChoiceLot;
 pub(crate) use pace::SilentManager;
 pub use race::{Race, RaceOutcome};
 pub(crate) use rule::JoinOrder;
-pub use rule::TieRule;
+pub use rule::Ties;
 pub(crate) use tape::{DrawPriority, DrawScript, Tape};
 
 use self::ledger::Ledger;

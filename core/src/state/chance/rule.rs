@@ -4,14 +4,10 @@ use serde::{Deserialize, Serialize};
 
 /// How ties are broken where SwarmKit iterates over a Go map, and how races end.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(
-    feature = "schema",
-    derive(schemars::JsonSchema),
-    schemars(rename = "Ties")
-)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
-pub enum TieRule {
+pub enum Ties {
     /// Nodes go by hostname and ID, branches by label value, and tasks by slot. Each race but
     /// `network-join` ends as it mostly does.
     #[default]
@@ -21,6 +17,31 @@ pub enum TieRule {
     /// The seed draws them with the odds of a real swarm, which has a favourite node for as long as
     /// its leader stays.
     Realistic,
+}
+
+impl Ties {
+    /// Whether the seed draws the ties.
+    pub const fn is_drawn(self) -> bool {
+        !matches!(self, Self::ByName)
+    }
+
+    /// Returns a rule under which the seed draws the ties: this one, or else `Seeded`.
+    pub(crate) const fn drawn(self) -> Self {
+        match self {
+            Self::ByName => Self::Seeded,
+            rule => rule,
+        }
+    }
+
+    /// Returns the rule for the seeds from which odds are counted. A file with `ties: seeded` keeps
+    /// its draws.
+    #[must_use]
+    pub const fn for_odds(self) -> Self {
+        match self {
+            Self::ByName => Self::Realistic,
+            rule => rule,
+        }
+    }
 }
 
 /// The order in which the first leader of a run has learned of the nodes.

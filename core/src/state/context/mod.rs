@@ -16,7 +16,6 @@ mod settings;
 mod shared_paths;
 mod state_facts;
 mod value_digests;
-mod well_known;
 mod workloads;
 
 pub use changed::Changed;
@@ -31,7 +30,7 @@ pub(crate) use overrides::{
 };
 pub use recent::RecentChanges;
 pub use record::{RaftStep, Record, RecordKind, Trace};
-pub use settings::{Amendment, Components, Settings, Ties};
+pub use settings::{Amendment, Components, Settings};
 pub(crate) use shared_paths::{SharedPaths, is_within};
 pub(crate) use value_digests::ValueDigests;
 #[cfg(feature = "schema")]
@@ -98,8 +97,8 @@ pub struct Context {
     pub hosts: Hosts,
     /// The images of machines and registries.
     pub images: Images,
-    /// The memory that containers use, by the keys of [`Settings::images`].
-    pub(crate) image_memory: Arc<FlatMap<String, ImageMemory>>,
+    /// Whether any image states its memory.
+    pub(crate) tracks_memory: bool,
     /// The paths of the hosts in which all nodes see the same files.
     pub(crate) shared_paths: SharedPaths,
     /// The digests of the values that the placeholders in specs and configs stand for.
@@ -201,7 +200,7 @@ impl Context {
             volumes: LocalVolumes::new(),
             hosts: Hosts::default(),
             images: Images::new(&settings.images),
-            image_memory: Arc::default(),
+            tracks_memory: false,
             shared_paths: SharedPaths::default(),
             digests: Arc::default(),
             workloads: Workloads::default(),
@@ -286,7 +285,7 @@ impl Context {
 
     /// Whether orders and races are drawn. Callers can change the settings in the middle of a run.
     pub(crate) fn is_seeded(&self) -> bool {
-        self.settings.ties == Ties::Seeded || self.chance.is_reseeded()
+        self.settings.ties.is_drawn() || self.chance.is_reseeded()
     }
 
     /// What makes choices, and the streams that they are drawn from.

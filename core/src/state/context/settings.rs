@@ -2,11 +2,9 @@
 
 use std::sync::Arc;
 
-use serde::{Deserialize, Serialize};
-
 use super::Choices;
 use crate::base::collections::{BTreeMap, BTreeSet};
-use crate::state::chance::TieRule;
+use crate::state::chance::Ties;
 use crate::state::engine::{EngineTiming, Image};
 
 /// Everything that determines a run, except the scenario's steps.
@@ -22,6 +20,8 @@ pub struct Settings {
     pub timing: EngineTiming,
     /// The behaviour of images, by familiar name ([`crate::state::registry::familiar`]).
     pub images: BTreeMap<String, Image>,
+    /// Whether popular images behave as the real ones.
+    pub uses_well_known_images: bool,
     /// Decisions taken from a recording.
     pub choices: Option<Arc<Choices>>,
     /// Settings added to all services, regardless of their commands.
@@ -42,6 +42,7 @@ impl Default for Settings {
             components: Components::ALL,
             timing: EngineTiming::default(),
             images: BTreeMap::new(),
+            uses_well_known_images: false,
             choices: None,
             amendment: Amendment::default(),
             paths: BTreeMap::new(),
@@ -62,38 +63,6 @@ pub struct Amendment {
     pub stop_grace_ns: Option<u64>,
     /// Number of tasks updated at once.
     pub parallelism: Option<u64>,
-}
-
-/// How to break ties where SwarmKit's choice is random, because it iterates over a Go map, and how
-/// races end.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(rename_all = "kebab-case")]
-pub enum Ties {
-    /// Nodes by hostname and ID, branches by label value, tasks by slot; each race as it mostly
-    /// ends. Predictable, which helps to explain and compare runs.
-    #[default]
-    ByName,
-    /// Random, by the seed: each seed gives another run that real SwarmKit could have.
-    Seeded,
-}
-
-impl From<Ties> for TieRule {
-    fn from(ties: Ties) -> Self {
-        match ties {
-            Ties::ByName => Self::ByName,
-            Ties::Seeded => Self::Seeded,
-        }
-    }
-}
-
-impl From<TieRule> for Ties {
-    fn from(rule: TieRule) -> Self {
-        match rule {
-            TieRule::ByName => Self::ByName,
-            TieRule::Seeded | TieRule::Realistic => Self::Seeded,
-        }
-    }
 }
 
 /// The enabled components of a swarm, so that some can be tested alone.

@@ -34,7 +34,7 @@ impl HasStateFacts for Context {
             // These do not change after the start, or only by a command, which a search takes for a
             // state of its own.
             ids: _,
-            image_memory: _,
+            tracks_memory: _,
             shared_paths: _,
             digests: _,
             workloads: _,

@@ -24,6 +24,8 @@ pub struct Image {
     pub stop: Option<Duration>,
     /// Whether and when the process exits by itself.
     pub behaviour: Behaviour,
+    /// The memory that the process uses.
+    pub memory: super::ImageMemory,
     /// Whether the process ignores SIGTERM.
     pub ignores_sigterm: bool,
     /// The image's health check, if it has one.

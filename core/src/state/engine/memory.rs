@@ -2,10 +2,9 @@
 
 use crate::base::units::{Bytes, Leak};
 
-/// The keys `memory` and `leak` of an image. The released [`Image`](super::Image) cannot get them
-/// as fields.
+/// The keys `memory` and `leak` of an image.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct ImageMemory {
+pub struct ImageMemory {
     /// What a process takes when it starts.
     pub(crate) initial: Option<Bytes>,
     /// What it takes in addition as time passes.
@@ -13,6 +12,10 @@ pub(crate) struct ImageMemory {
 }
 
 impl ImageMemory {
+    pub(crate) fn is_stated(self) -> bool {
+        self != Self::default()
+    }
+
     pub(crate) fn initial_bytes(self) -> u64 {
         self.initial.map_or(0, |it| it.0)
     }

@@ -16,8 +16,9 @@ pub use shard::Shard;
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::SimTime;
-use crate::run::scenario::{Action, ParsedScenario, Scenario, ScenarioText, Setting, Step};
-use crate::run::simulation::{Budget, Options, RunOptions};
+use crate::run::scenario::{Action, ParsedScenario, ScenarioText, Setting, Step};
+use crate::run::simulation::{Budget, RunOptions};
+use crate::state::chance::Ties;
 
 /// The maximum number of runs in a batch.
 pub const RUN_COUNT_MAX: usize = 100_000_000;
@@ -89,7 +90,7 @@ pub struct Invalid {
 pub fn load(
     text: &str,
     settings: &[Setting],
-    add_files: impl Fn(&mut Scenario),
+    add_files: impl Fn(&mut ParsedScenario),
 ) -> Result<(ParsedScenario, Diagnostics), Diagnostics> {
     let overridden = ScenarioText::new(text, settings);
     let (mut parsed, warnings) = ParsedScenario::parse(overridden).or_else(|errors| {
@@ -121,24 +122,17 @@ pub fn load(
 
 /// Adds the files that the scenario's steps and `operations` read. `add_files` looks only at steps,
 /// so the commands of the operations become temporary steps.
-fn add_command_files(parsed: &mut ParsedScenario, add_files: &impl Fn(&mut Scenario)) {
-    let ParsedScenario {
-        scenario,
-        operations,
-        ..
-    } = parsed;
+fn add_command_files(scenario: &mut ParsedScenario, add_files: &impl Fn(&mut ParsedScenario)) {
     let step_count = scenario.steps.len();
     let manager = scenario.first_manager().to_owned();
 
-    scenario.steps.extend(operations.commands().map(|line| {
-        Step::new(
-            SimTime::MAX,
-            Action::Run {
-                on: manager.clone(),
-                line: line.to_owned(),
-            },
-        )
-    }));
+    for line in scenario.operations.commands() {
+        let action = Action::Run {
+            on: manager.clone(),
+            line: line.to_owned(),
+        };
+        scenario.steps.push(Step::new(SimTime::MAX, action));
+    }
     add_files(scenario);
     scenario.steps.truncate(step_count);
 }
@@ -153,7 +147,7 @@ pub struct BatchInput {
     /// The files that the scenario's commands read, by name.
     pub files: BTreeMap<String, String>,
     /// Overrides of the scenario's seed, ties and end.
-    pub options: Options,
+    pub options: RunOptions,
 }
 
 impl BatchInput {
@@ -186,17 +180,25 @@ impl BatchInput {
     pub fn run_options(&self, budget: Budget) -> RunOptions {
         RunOptions {
             budget,
-            ..self.options.into()
+            ..self.options.clone()
         }
     }
 
     /// Returns the IDs of a batch with this input and `parameters`. They ignore the scenario's
     /// path, which differs between machines.
     pub(crate) fn ids(&self, parameters: &serde_json::Value) -> BatchIds {
-        let settings: Vec<String> = self.settings.iter().map(ToString::to_string).collect();
-        let Options {
-            seed, ties, until, ..
+        let mut settings: Vec<String> = self.settings.iter().map(ToString::to_string).collect();
+        let RunOptions {
+            seed,
+            mut ties,
+            until,
+            ..
         } = self.options;
+        // The IDs in stored records have this rule among the settings.
+        if ties.take_if(|it| *it == Ties::Realistic).is_some() {
+            settings.push("ties=realistic".to_owned());
+        }
+
         let hash = |version: &str, text: &str| {
             let inputs = (
                 version,

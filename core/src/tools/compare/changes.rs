@@ -255,15 +255,14 @@ impl Changes<'_> {
 
     /// Records the changed engine versions of the nodes that both scenarios have.
     fn compare_engine_versions(&mut self, a: &ParsedScenario, b: &ParsedScenario) {
-        let names = a.engine_versions.keys().chain(b.engine_versions.keys());
-        for name in names.collect::<FlatSet<_>>() {
-            let has_node = |nodes: &[NodeSetup]| nodes.iter().any(|node| node.name == *name);
-            if !has_node(&a.nodes) || !has_node(&b.nodes) {
-                continue;
+        let new_nodes = nodes_by_name(&b.nodes);
+        for (name, old_node) in nodes_by_name(&a.nodes) {
+            if let Some(new_node) = new_nodes.get(name)
+                && (old_node.engine_version.is_some() || new_node.engine_version.is_some())
+            {
+                let (old, new) = (a.engine_version_of(old_node), b.engine_version_of(new_node));
+                self.compare_value(&format!("engine version of {name}"), &old, &new);
             }
-
-            let [old, new] = [a, b].map(|scenario| scenario.engine_version_of(name));
-            self.compare_value(&format!("engine version of {name}"), &old, &new);
         }
     }
 

@@ -34,7 +34,6 @@ use crate::run::report::timeline::{TimelineBuilder, TimelineEntry};
 use crate::run::report::traffic;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
-use crate::run::scenario::Scenario;
 use crate::run::simulation::{End, RunOptions, Simulation};
 use crate::tools::variants::{
     AnswerRequest, ExperimentResult, OutcomeRow, VariantOutcome, variant_runs,
@@ -152,24 +151,11 @@ impl<'s> Comparing<'s> {
         b: &'s ParsedScenario,
         options: &RunOptions,
     ) -> Result<Self, Diagnostics> {
-        let [a, b] = [a, b].map(|parsed| ScenarioToCompare {
-            for_timeline: &parsed.scenario,
-            for_simulation: parsed.clone(),
-        });
-        Self::from_scenarios(a, b, options)
-    }
-
-    /// Prepares both runs.
-    pub(crate) fn from_scenarios(
-        a: ScenarioToCompare<'s>,
-        b: ScenarioToCompare<'s>,
-        options: &RunOptions,
-    ) -> Result<Self, Diagnostics> {
         Ok(Self {
             options: options.clone(),
             runs: Both {
-                a: ComparedRun::new(a.for_timeline, a.for_simulation, options)?,
-                b: ComparedRun::new(b.for_timeline, b.for_simulation, options)?,
+                a: ComparedRun::new(a, options)?,
+                b: ComparedRun::new(b, options)?,
             },
             alignment: Alignment::default(),
         })
@@ -326,11 +312,8 @@ impl FinishedRun {
 }
 
 impl<'s> ComparedRun<'s> {
-    fn new(
-        timeline_scenario: &'s Scenario,
-        mut scenario: ParsedScenario,
-        options: &RunOptions,
-    ) -> Result<Self, Diagnostics> {
+    fn new(original: &'s ParsedScenario, options: &RunOptions) -> Result<Self, Diagnostics> {
+        let mut scenario = original.clone();
         scenario.override_with(options);
         let options = RunOptions {
             forget_past: true,
@@ -340,8 +323,7 @@ impl<'s> ComparedRun<'s> {
         };
         Ok(Self {
             simulation: Simulation::start(&scenario, &options)?,
-            timeline_builder: TimelineBuilder::new(timeline_scenario)
-                .masked_by(scenario.mask.clone()),
+            timeline_builder: TimelineBuilder::new(original).masked_by(scenario.mask.clone()),
             scenario,
             watch: running::AvailabilityWatch::without_series(),
             end: None,
@@ -368,10 +350,4 @@ impl<'s> ComparedRun<'s> {
             outcome,
         }
     }
-}
-
-/// The scenario of one of the two runs.
-pub(crate) struct ScenarioToCompare<'s> {
-    pub(crate) for_timeline: &'s Scenario,
-    pub(crate) for_simulation: ParsedScenario,
 }

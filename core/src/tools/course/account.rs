@@ -7,7 +7,7 @@ use super::words::{object_name, plural, quotes, say, term};
 use crate::base::collections::StableSort as _;
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::SimTime;
-use crate::run::scenario::{LessonObjectKind, Scenario};
+use crate::run::scenario::{LessonObjectKind, ParsedScenario};
 use crate::run::simulation::Simulation;
 use crate::state::context::{Context, FaultEvent, RaftStep, RecordKind};
 use crate::state::engine::is_predefined_network;
@@ -97,7 +97,7 @@ struct EventSummaryWriter<'r> {
 /// `now` is the current time of the learner's session.
 pub(super) fn summarize(
     run: &Simulation,
-    lesson: &Scenario,
+    lesson: &ParsedScenario,
     begins: SimTime,
     now: SimTime,
     language: &str,
@@ -200,7 +200,7 @@ impl<'r> EventSummaryWriter<'r> {
         }
     }
 
-    fn add_request_totals(&mut self, run: &Simulation, lesson: &Scenario) {
+    fn add_request_totals(&mut self, run: &Simulation, lesson: &ParsedScenario) {
         for client in &lesson.traffic {
             let Some(sums) = run.swarm().traffic.sums_of(&client.name) else {
                 continue;

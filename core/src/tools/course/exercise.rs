@@ -44,20 +44,25 @@ impl Exercise {
 
     /// Returns the ID of the lesson, which stays the same in all revisions.
     pub fn id(&self) -> Option<&str> {
-        self.scenario.teaching.id.as_deref()
+        self.scenario.lesson.as_ref()?.id.as_deref()
     }
 
     /// Sets the ID of the lesson, unless its file already has one.
     #[must_use]
     pub fn or_id(mut self, id: &str) -> Self {
-        let teaching = &mut self.source_mut().teaching;
-        teaching.id.get_or_insert_with(|| id.to_owned());
+        if let Some(lesson) = &mut self.source_mut().lesson {
+            lesson.id.get_or_insert_with(|| id.to_owned());
+        }
         self
     }
 
     /// Returns the revision of the lesson, which is raised when its goals, steps or cluster change.
     pub fn revision(&self) -> u32 {
-        self.scenario.teaching.revision.unwrap_or(FIRST_REVISION)
+        self.stated_revision().unwrap_or(FIRST_REVISION)
+    }
+
+    pub(super) fn stated_revision(&self) -> Option<u32> {
+        self.scenario.lesson.as_ref()?.revision
     }
 
     pub(super) fn lesson(&self) -> Result<&Lesson, Error> {
@@ -167,7 +172,7 @@ impl Exercise {
 
         // Compare the objects at the start of the lesson with those that the learner has now.
         let present = LessonInventory::of(simulation, &self.scenario);
-        let allowed_changes = &self.scenario.teaching.free;
+        let allowed_changes = self.scenario.allowed_changes();
         let breaches = played.before.breaches(&present, allowed_changes);
         breaches.iter().any(ForbiddenChange::is_destructive)
     }

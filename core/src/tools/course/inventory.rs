@@ -6,7 +6,7 @@
 
 use super::properties::{self, Properties, PropertyChange, ROLLOUT, changes, fields};
 use super::words::{object_name, quotes, say, term};
-use crate::run::scenario::{AllowedChange, Claim, EXISTS, LessonObjectKind, Scenario};
+use crate::run::scenario::{AllowedChange, Claim, EXISTS, LessonObjectKind, ParsedScenario};
 use crate::run::simulation::Simulation;
 use crate::shell::{WORKING_DIRECTORY, absolute, file_text};
 use crate::state::api::mountpoint;
@@ -112,7 +112,7 @@ enum ForbiddenChangeKind {
 
 impl LessonInventory {
     /// Records the objects that `run` has now, each with the properties that are compared later.
-    pub(super) fn of(run: &Simulation, scenario: &Scenario) -> Self {
+    pub(super) fn of(run: &Simulation, scenario: &ParsedScenario) -> Self {
         use LessonObjectKind::{Config, File, Network, Secret, Service};
 
         let context = &run.swarm().kernel;
@@ -178,7 +178,7 @@ impl LessonInventory {
         }
     }
 
-    fn add_swarm_and_nodes(&mut self, run: &Simulation, scenario: &Scenario) {
+    fn add_swarm_and_nodes(&mut self, run: &Simulation, scenario: &ParsedScenario) {
         let context = &run.swarm().kernel;
         let members: Vec<_> = scenario
             .nodes

@@ -12,12 +12,12 @@ use crate::base::collections::StableSort as _;
 use crate::base::escape::flag_field;
 use crate::base::time::{HOUR, MILLISECOND, SECOND, SimTime};
 use crate::run::console::Console;
-use crate::run::scenario::{Action, Claim, ParsedScenario, Scenario, Step, Verb, When};
+use crate::run::scenario::{Action, Claim, ParsedScenario, Step, Verb, When};
 use crate::run::simulation::{
     Budget, ExpectationOutcome, Judgement, RunLimit, RunOptions, Simulation,
 };
 use crate::shell;
-use crate::state::chance::TieRule;
+use crate::state::chance::Ties;
 use crate::state::model::{TaskState, UpdateState};
 
 /// A lesson runs at least this long after the learner's current time, and after a pending update or
@@ -64,7 +64,7 @@ pub(super) struct LearnerWork {
     /// reached.
     pub(super) now: SimTime,
     seed: u64,
-    ties: TieRule,
+    ties: Ties,
     /// Whether the learner can still type, unlike in a session that was handed in.
     is_live: bool,
 }
@@ -72,7 +72,11 @@ pub(super) struct LearnerWork {
 impl LearnerWork {
     /// Extracts the learner's steps from a session. The cluster, images, other steps and goals come
     /// from the teacher's lesson.
-    pub(super) fn from_session(session: &ParsedScenario, lesson: &Scenario, now: SimTime) -> Self {
+    pub(super) fn from_session(
+        session: &ParsedScenario,
+        lesson: &ParsedScenario,
+        now: SimTime,
+    ) -> Self {
         let typed = session
             .steps
             .iter()
@@ -81,13 +85,13 @@ impl LearnerWork {
             typed: typed.cloned().collect(),
             now,
             seed: session.seed,
-            ties: session.tie_rule(),
+            ties: session.ties,
             is_live: false,
         }
     }
 
     /// Extracts the learner's steps from a session that is still open, up to its current time.
-    pub(super) fn from_console(console: &Console, lesson: &Scenario) -> Self {
+    pub(super) fn from_console(console: &Console, lesson: &ParsedScenario) -> Self {
         let now = console.simulation().moment().time;
         Self {
             is_live: true,
@@ -97,7 +101,7 @@ impl LearnerWork {
 }
 
 /// Returns whether a step belongs to the lesson and was not typed by the learner.
-pub(super) fn is_lesson_step(lesson: &Scenario, step: &Step) -> bool {
+pub(super) fn is_lesson_step(lesson: &ParsedScenario, step: &Step) -> bool {
     lesson
         .steps
         .iter()
@@ -168,7 +172,7 @@ struct RunKey {
     steps: Vec<Step>,
     end: SimTime,
     seed: u64,
-    ties: TieRule,
+    ties: Ties,
 }
 
 /// Evaluates the work of learners in one lesson.
@@ -234,7 +238,7 @@ impl<'e> LessonGrader<'e> {
         let played = self.play(steps, work, LessonTrace::Off, observe)?;
         let mut goals = played.goals(lesson, language);
 
-        if !lesson.teaching.stacks.is_empty() {
+        if lesson.lesson_stacks().next().is_some() {
             let fresh = self.replay(&self.deployment(&played.run, work), LessonTrace::Off)?;
             goals.push(played.files_goal(&fresh, lesson, language));
         }
@@ -346,12 +350,15 @@ impl<'e> LessonGrader<'e> {
     fn runs_with_other_failing_nodes(&self, typed: &[Step]) -> Vec<GradingRun> {
         let scenario = self.exercise.source();
         let begins = self.begins();
-        let Some(struck) = scenario.teaching.failing_node(&scenario.steps, begins) else {
+        let Some(lesson) = &scenario.lesson else {
+            return Vec::new();
+        };
+        let Some(struck) = lesson.failing_node(&scenario.steps, begins) else {
             return Vec::new();
         };
 
         let mut runs = Vec::new();
-        for other in scenario.teaching.any_of.iter().filter(|it| *it != struck) {
+        for other in lesson.any_of.iter().filter(|it| *it != struck) {
             let mut steps = scenario.steps.clone();
             for step in steps.iter_mut().filter(|step| step.at >= begins) {
                 step.action = step.action.with_node(struck, other);
@@ -411,7 +418,7 @@ impl<'e> LessonGrader<'e> {
             scenario.steps = steps;
             scenario.until = Some(end);
             scenario.seed = work.seed;
-            scenario.set_tie_rule(work.ties);
+            scenario.ties = work.ties;
         });
 
         if self.rules == Rules::Current {
@@ -535,7 +542,7 @@ fn deployment_commands(lesson: &ParsedScenario, run: &Simulation) -> Vec<String>
         }
     }
 
-    for (stack, file) in &lesson.teaching.stacks {
+    for (stack, file) in lesson.lesson_stacks() {
         let file = shell::quoted(&flag_field(file));
         let stack = shell::quoted(stack);
         lines.push(format!("docker stack deploy --detach -c {file} {stack}"));

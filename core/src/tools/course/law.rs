@@ -69,7 +69,7 @@ fn report_misjudged(
     lesson: &Lesson,
     misjudged: &[GeneratedAnswer],
 ) -> LessonReport {
-    let exempt = &exercise.scenario.teaching.exempt;
+    let exempt = &lesson.exempt;
     let mut report = LessonReport::default();
     for answer in misjudged {
         if exempt.contains_key(answer.kind.key()) {

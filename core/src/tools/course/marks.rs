@@ -240,7 +240,7 @@ fn grade_session(
         Err(mistakes) => Mark::unmarked(name, format!("cannot be played: {mistakes}")),
     };
 
-    let help = session.scenario.teaching.help;
+    let help = session.scenario.lesson.as_ref().and_then(|it| it.help);
     // `MarkedSession::compare` finds copied sessions by what was typed, and when.
     let (typed_actions, typed_times) = work
         .typed
@@ -259,7 +259,7 @@ fn grade_session(
 /// Returns the old grading rules if neither file has a revision. Only earlier releases saved
 /// sessions without one.
 fn rules_for(session: &Exercise, lesson: &Exercise) -> Rules {
-    let has_revision = |file: &Exercise| file.scenario.teaching.revision.is_some();
+    let has_revision = |file: &Exercise| file.stated_revision().is_some();
     if has_revision(session) || has_revision(lesson) {
         Rules::Current
     } else {
@@ -368,7 +368,7 @@ fn setup_yaml(scenario: &ParsedScenario, lesson: &ParsedScenario) -> String {
         setup.until = None;
         setup.lesson = None;
         setup.seed = lesson.seed;
-        setup.set_tie_rule(lesson.tie_rule());
+        setup.ties = lesson.ties;
         setup.steps.clear();
         setup.expectations.clear();
         setup.operations = OperationFilter::default();

@@ -1,6 +1,6 @@
 //! Lessons that the simulator checks itself.
 //!
-//! A lesson is a [`Scenario`] with a `lesson`; its goal is the scenario's `expect`. An [`Exercise`]
+//! A lesson is a [`ParsedScenario`] with a `lesson`; its goal is the scenario's `expect`. An [`Exercise`]
 //! runs and evaluates a lesson. After each line of a learner, a copy of the session runs to the end
 //! of the lesson ([`verdict`]), so every solution that reaches the goal counts. [`Exercise::test`]
 //! checks a lesson itself: its solutions, its typical mistake, its question, its translations, and
@@ -39,7 +39,7 @@ pub use view::{GoalView, LessonView, Prediction, WantedTasks};
 
 use crate::base::diagnostic::Diagnostics;
 use crate::run::console::Console;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::shell;
 
 /// Why a lesson cannot begin.
@@ -161,7 +161,7 @@ pub fn goals(console: &Console, language: &str) -> Vec<Goal> {
 }
 
 /// The title of a lesson in a language.
-pub fn title(scenario: &Scenario, language: &str) -> String {
+pub fn title(scenario: &ParsedScenario, language: &str) -> String {
     let lesson = scenario.lesson.as_ref();
     let translated = lesson.map(|lesson| &lesson.title);
     match translated.and_then(|title| title.0.get(language)) {

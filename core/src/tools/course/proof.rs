@@ -7,7 +7,7 @@ use crate::run::console::Console;
 use crate::run::report::outcome::Outcome;
 use crate::run::scenario::{Lesson, ParsedScenario, Question, Translated};
 use crate::run::simulation::{Budget, ExpectationOutcome, RunOptions};
-use crate::state::context::Ties;
+use crate::state::chance::Ties;
 use crate::state::engine::{Behaviour, WellKnownImage};
 
 /// The languages in which every built-in lesson has its texts.
@@ -70,15 +70,14 @@ impl Exercise {
     /// Returns a message for each text that is missing in one of `languages`, or else in a language
     /// of the lesson's task.
     fn untranslated_texts(&self, lesson: &Lesson, languages: &[&str]) -> Vec<String> {
-        let teaching = &self.scenario.teaching;
         let mut texts = texts(self, lesson);
-        texts.push(("concept".to_owned(), teaching.concept.clone()));
-        texts.push(("explanation".to_owned(), teaching.explanation.clone()));
-        for (number, caption) in (1..).zip(&teaching.captions) {
+        texts.push(("concept".to_owned(), lesson.concept.clone()));
+        texts.push(("explanation".to_owned(), lesson.explanation.clone()));
+        for (number, caption) in (1..).zip(&lesson.captions) {
             texts.push((format!("caption {number}"), caption.clone()));
         }
         if lesson.ask.is_some() {
-            texts.push(("`because`".to_owned(), teaching.because.clone()));
+            texts.push(("`because`".to_owned(), lesson.because.clone()));
         }
 
         if !languages.is_empty() {
@@ -121,13 +120,12 @@ impl Exercise {
             defects.push("`solution` is missing".to_owned());
         }
 
-        let teaching = &self.scenario.teaching;
-        let caption_count = teaching.captions.len();
-        if caption_count > 0 && caption_count != commands(&teaching.demo).len() {
+        let caption_count = lesson.captions.len();
+        if caption_count > 0 && caption_count != commands(&lesson.demo).len() {
             defects.push("`captions` needs one text for each command of `demo`".to_owned());
         }
 
-        if !teaching.is_closed {
+        if !lesson.is_closed {
             return defects;
         }
         for (name, image) in &self.scenario.images {
@@ -156,7 +154,7 @@ impl Exercise {
         if !lesson.wrong.is_empty() && self.verdict_after(&start, &lesson.wrong).is_solved() {
             defects.push("`wrong` reaches the goal".to_owned());
         }
-        defects.extend(self.defect_of_demo(start));
+        defects.extend(Self::defect_of_demo(lesson, start));
         defects.extend(self.defect_of_question(lesson)?);
 
         for seed in 2..=seed_count {
@@ -177,7 +175,7 @@ impl Exercise {
         let mut exercise = self.clone();
         let scenario = exercise.source_mut();
         scenario.seed = seed;
-        scenario.ties = Ties::Seeded;
+        scenario.ties = scenario.ties.drawn();
 
         let mut defects = exercise.defects_of_solutions(lesson, &exercise.begin(budget)?);
         defects.extend(exercise.defect_of_question(lesson)?);
@@ -217,8 +215,8 @@ impl Exercise {
         Ok((count != 1).then(|| format!("{count} answers to the question come true")))
     }
 
-    fn defect_of_demo(&self, mut console: Console) -> Option<String> {
-        for line in commands(&self.scenario.teaching.demo) {
+    fn defect_of_demo(lesson: &Lesson, mut console: Console) -> Option<String> {
+        for line in commands(&lesson.demo) {
             let answer = console.type_line(&line);
             if answer.exit_code != 0 {
                 let error = answer.text.lines().next().unwrap_or_default();

@@ -9,7 +9,7 @@ use super::words::{moment, quotes, say, term};
 use super::{Goal, GoalState, GoalView, diagnosis, difference};
 use crate::base::time::SimTime;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
-use crate::run::scenario::{Claim, Expectation, NodeClaim, ParsedScenario, Teaching, When};
+use crate::run::scenario::{Claim, Expectation, NodeClaim, ParsedScenario, When};
 use crate::run::simulation::Simulation;
 
 /// The maximum number of differences listed for a goal of `closed` or `stacks`, and of causes
@@ -31,13 +31,13 @@ pub(super) struct PlayedLesson {
 }
 
 /// Returns the titles of the extra goals that `closed` and `stacks` add after the expectations.
-pub(super) fn extra_goal_titles(teaching: &Teaching, language: &str) -> Vec<String> {
+pub(super) fn extra_goal_titles(lesson: &ParsedScenario, language: &str) -> Vec<String> {
     let mut titles = Vec::new();
-    if teaching.is_closed {
+    if lesson.is_closed() {
         titles.push(unchanged_title(language));
     }
-    if !teaching.stacks.is_empty() {
-        titles.push(files_title(teaching, language));
+    if lesson.lesson_stacks().next().is_some() {
+        titles.push(files_title(lesson, language));
     }
     titles
 }
@@ -50,9 +50,12 @@ fn unchanged_title(language: &str) -> String {
     )
 }
 
-fn files_title(teaching: &Teaching, language: &str) -> String {
+fn files_title(lesson: &ParsedScenario, language: &str) -> String {
     let files = quotes(
-        &teaching.stacks.values().cloned().collect::<Vec<_>>(),
+        &lesson
+            .lesson_stacks()
+            .map(|(_, file)| file.clone())
+            .collect::<Vec<_>>(),
         language,
     );
     say!(
@@ -93,7 +96,7 @@ fn contradict(first: &NodeClaim, second: &NodeClaim) -> bool {
 
 impl PlayedLesson {
     pub(super) fn breaches(&self, lesson: &ParsedScenario) -> Vec<ForbiddenChange> {
-        self.before.breaches(&self.after, &lesson.teaching.free)
+        self.before.breaches(&self.after, lesson.allowed_changes())
     }
 
     /// Returns the state and feedback of each goal in this run, except for the goal that a lesson's
@@ -115,7 +118,7 @@ impl PlayedLesson {
             });
         }
 
-        if lesson.teaching.is_closed {
+        if lesson.is_closed() {
             goals.push(self.unchanged_goal(goals.len(), lesson, language));
             self.withhold_guessed(&mut goals, language);
         }
@@ -265,7 +268,7 @@ impl PlayedLesson {
 
         for service in fresh.run.swarm().kernel.store.services() {
             let stack = service.spec.annotations.labels.get(LABEL_NAMESPACE);
-            if stack.is_some_and(|it| lesson.teaching.stacks.contains_key(it)) {
+            if lesson.lesson_stacks().any(|(name, _)| Some(name) == stack) {
                 differences.extend(self.differences_from_file(service.name(), fresh, language));
             }
         }
@@ -275,7 +278,7 @@ impl PlayedLesson {
             "The file has to say everything, and the swarm has to run what the file says.",
             "필요한 내용은 모두 파일에 있어야 하고, 스웜은 파일에 적힌 대로 실행해야 합니다."
         );
-        let title = files_title(&lesson.teaching, language);
+        let title = files_title(lesson, language);
         extra_goal(goals.len(), title, why, differences)
     }
 

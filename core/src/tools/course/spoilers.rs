@@ -164,6 +164,6 @@ fn harmful_options(
 
 /// Returns whether the lesson's `free` key does not let a learner change a property.
 fn is_fixed(lesson: &ParsedScenario, kind: LessonObjectKind, name: &str, property: &str) -> bool {
-    let mut free = lesson.teaching.free.iter();
+    let mut free = lesson.allowed_changes().iter();
     !free.any(|it| it.covers(kind, name, property, ""))
 }

@@ -189,7 +189,7 @@ impl Exercise {
     }
 
     fn goal_views(&self, language: &str) -> Vec<GoalView> {
-        let extra_goals = extra_goal_titles(&self.scenario.teaching, language)
+        let extra_goals = extra_goal_titles(&self.scenario, language)
             .into_iter()
             .map(|text| GoalView {
                 text,
@@ -207,7 +207,6 @@ impl Exercise {
     pub fn view(&self, language: &str) -> Result<LessonView, Error> {
         let scenario = &self.scenario;
         let lesson = self.lesson()?;
-        let teaching = &scenario.teaching;
 
         let text = |text: &Translated| text.in_language(language).trim().to_owned();
         let ask = lesson.ask.as_ref();
@@ -215,15 +214,15 @@ impl Exercise {
         let countdown = lesson.countdown.as_ref();
 
         Ok(LessonView {
-            chapter_title: text(&teaching.chapter_title),
-            captions: teaching.captions.iter().map(text).collect(),
+            chapter_title: text(&lesson.chapter_title),
+            captions: lesson.captions.iter().map(text).collect(),
             wanted: self.wanted(),
             deadline_ns: self.deadline().map(SimTime::as_nanos),
             revision: self.revision(),
-            concept: text(&teaching.concept),
-            demo: commands(&teaching.demo),
-            explanation: text(&teaching.explanation),
-            because: text(&teaching.because),
+            concept: text(&lesson.concept),
+            demo: commands(&lesson.demo),
+            explanation: text(&lesson.explanation),
+            because: text(&lesson.because),
             chapter: lesson.chapter,
             minutes: lesson.minutes,
             begins_ns: lesson.begins.as_nanos(),

@@ -281,7 +281,7 @@ fn add_sessions(scenario: &mut ParsedScenario, sessions: &[String]) -> Result<()
             remove_step(&mut session.steps, step);
         }
         share_settings(scenario, &column.scenario, &session);
-        typed.push(session.scenario.steps);
+        typed.push(session.steps);
     }
     if typed.iter().all(Vec::is_empty) {
         return Ok(());
@@ -328,9 +328,9 @@ fn share_common_steps(scenario: &mut ParsedScenario, typed: &mut [Vec<Step>]) {
 /// `shared` scenario where they have changed, because all variants have these in common.
 /// `initial` is the scenario that the session started from.
 fn share_settings(shared: &mut ParsedScenario, initial: &ParsedScenario, session: &ParsedScenario) {
-    if (session.seed, session.tie_rule()) != (initial.seed, initial.tie_rule()) {
+    if (session.seed, session.ties) != (initial.seed, initial.ties) {
         shared.seed = session.seed;
-        shared.set_tie_rule(session.tie_rule());
+        shared.ties = session.ties;
         shared.mark_texts_as_outdated();
     }
     if session.choices.entries().len() > initial.choices.entries().len() {
@@ -349,7 +349,7 @@ fn share_settings(shared: &mut ParsedScenario, initial: &ParsedScenario, session
 
     for node in session.nodes.iter().filter(|it| !it.joined) {
         if !has_node(initial, &node.name) && !has_node(shared, &node.name) {
-            shared.add_node(node.clone(), session.own_engine(&node.name));
+            shared.nodes.push(node.clone());
         }
     }
 }

@@ -4,7 +4,7 @@ use super::Experiment;
 use crate::base::collections::FlatMap;
 use crate::base::time::SimTime;
 use crate::run::moments::comparison::{RunFates, TaskFate};
-use crate::state::chance::TieRule;
+use crate::state::chance::Ties;
 use crate::tools::variants::VariantOutcome;
 
 /// Each decision is replayed, so only this many tasks of a service are searched for a tie.
@@ -31,7 +31,7 @@ impl Experiment {
     fn favourite_node(&self, index: usize, service: &str) -> Option<String> {
         let column = &self.variants[index].column;
         let options = self.options_with_seed(column, column.scenario.seed);
-        if options.tie_rule_of(&column.scenario) != TieRule::Realistic {
+        if options.ties_of(&column.scenario) != Ties::Realistic {
             return None;
         }
 

@@ -401,11 +401,12 @@ impl Experiment {
     }
 
     fn options_with_seed(&self, column: &ExperimentColumn, seed: u64) -> RunOptions {
-        RunOptions {
-            seed: Some(seed),
-            tie_rule: (!column.scenario.fixes_ties).then(|| column.scenario.tie_rule_for_odds()),
-            ..column.options_with_loops_until(self.loops_until, self.budget)
+        let mut options = column.options_with_loops_until(self.loops_until, self.budget);
+        options.seed = Some(seed);
+        if !column.scenario.fixes_ties {
+            options.ties.get_or_insert(column.scenario.ties.for_odds());
         }
+        options
     }
 
     /// Returns the requests and updates of each variant of [`Self::of_usual_changes`], with the
@@ -552,7 +553,7 @@ impl Experiment {
             .assumed
             .extend(dependencies::assumption(swarm, &outcome.verdict.uptime));
         verdict.cut_short.extend(column.unknown.iter().cloned());
-        if swarm.kernel.image_memory.is_empty() {
+        if !swarm.kernel.tracks_memory {
             verdict.note_unstated_memory(&swarm.kernel);
         }
 

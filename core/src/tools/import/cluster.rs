@@ -218,14 +218,14 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
                 node: setup.name.clone(),
             };
             self.scenario.steps.push(Step {
-                note: Some(AWAY_NOTE.to_owned()),
+                note: Some(AWAY_NOTE.to_owned().into()),
                 ..Step::new(SimTime::ZERO, crash)
             });
         }
 
         self.note_change(WallTime::parse(&node.updated_at));
         self.ids.nodes.insert(node.id.clone(), setup.name.clone());
-        self.scenario.add_node(setup, node.engine());
+        self.scenario.nodes.push(setup);
     }
 
     fn note_change(&mut self, at: Option<WallTime>) {
@@ -259,10 +259,9 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
     /// asked shows its store, and the others of its version were probably installed in the same
     /// way.
     fn add_containerd_store(&mut self, version: &str) {
-        for (name, own_version) in self.scenario.engine_versions.clone() {
-            if own_version == version {
-                self.scenario
-                    .state_image_store(&name, ImageBackend::Containerd);
+        for node in &mut self.scenario.nodes {
+            if node.engine_version.as_deref() == Some(version) {
+                node.state_image_store(ImageBackend::Containerd);
             }
         }
     }
@@ -444,7 +443,7 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
         let nodes = self.scenario.nodes.iter();
         nodes
             .filter(|node| node.role == NodeRole::Manager)
-            .filter_map(|node| self.scenario.engine_versions.get(&node.name))
+            .filter_map(|node| node.engine_version.as_ref())
             .filter_map(|version| EngineVersion::parse(version))
             .any(|version| bug.is_in(version))
     }

@@ -29,7 +29,7 @@ pub use summary::{ImportSummary, may_hold_secrets, shows_credentials};
 pub use view::ImportView;
 
 use crate::base::diagnostic::Diagnostics;
-use crate::run::scenario::{ParsedScenario, Scenario};
+use crate::run::scenario::ParsedScenario;
 
 /// The output of a docker command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,16 +40,6 @@ pub struct InspectOutput<'a> {
 
 /// The result of an import.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Imported {
-    /// The cluster without its image stores, which converts to a [`ParsedScenario`].
-    /// `None` if an input has errors.
-    pub scenario: Option<Scenario>,
-    /// For each input, its errors and what was left out.
-    pub diagnostics: Vec<Diagnostics>,
-}
-
-/// The result of an import, with all that a scenario file can say.
-#[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ImportedCluster {
     /// The cluster. `None` if an input has errors.
@@ -58,18 +48,9 @@ pub struct ImportedCluster {
     pub diagnostics: Vec<Diagnostics>,
 }
 
-/// Like [`import_cluster`], but returns a [`Scenario`], which has no place for image stores.
-pub fn import(inputs: &[InspectOutput<'_>], redact: bool) -> Imported {
-    let cluster = import_cluster(inputs, redact);
-    Imported {
-        scenario: cluster.scenario.map(Scenario::from),
-        diagnostics: cluster.diagnostics,
-    }
-}
-
 /// Imports a cluster. With `redact`, names, addresses and values are replaced, and equal ones get
 /// the same replacement.
-pub fn import_cluster(inputs: &[InspectOutput<'_>], redact: bool) -> ImportedCluster {
+pub fn import(inputs: &[InspectOutput<'_>], redact: bool) -> ImportedCluster {
     let mut reader = read::InspectReader::new(inputs);
     let objects = reader.read();
     let mut scenario = cluster::assemble(&objects, &mut reader);

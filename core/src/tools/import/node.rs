@@ -4,7 +4,6 @@ use serde::Deserialize;
 
 use crate::base::collections::{CollectTree as _, StableSort as _};
 use crate::run::scenario::NodeSetup;
-use crate::run::scenario::OwnEngine;
 use crate::run::simulation::{BUILT_IN, STORAGE};
 use crate::state::engine::ImageBackend;
 use crate::state::model::{
@@ -179,19 +178,17 @@ impl Inspected {
             },
             availability: self.spec.availability,
             plugins: self.plugins(),
+            engine_version: self.engine_version(),
             joined: true,
             ..NodeSetup::default()
         }
     }
 
-    /// Returns the node's engine. Its image store is not known, since only `docker info` shows one.
-    pub(super) fn engine(&self) -> OwnEngine {
+    /// Returns the version of the node's engine. Only `docker info` shows its image store.
+    fn engine_version(&self) -> Option<String> {
         let version = &self.description.engine.engine_version;
         let is_version = version.starts_with(|c: char| c.is_ascii_digit());
-        OwnEngine {
-            version: is_version.then(|| version.clone()),
-            image_store: None,
-        }
+        is_version.then(|| version.clone())
     }
 
     fn generic(&self) -> Vec<GenericResource> {

@@ -5,7 +5,7 @@ use std::fmt;
 use crate::base::credentials::is_password;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::run::mask::{SharedContent, find_secrets};
-use crate::run::scenario::{Existing, ParsedScenario, Scenario};
+use crate::run::scenario::{Existing, ParsedScenario};
 use crate::state::api::ServiceSpec;
 use crate::state::model::{NodeRole, TaskState};
 
@@ -29,7 +29,7 @@ pub struct ImportSummary {
 
 impl ImportSummary {
     /// Summarizes a scenario.
-    pub fn of(scenario: &Scenario) -> Self {
+    pub fn of(scenario: &ParsedScenario) -> Self {
         let existing = &scenario.existing;
         let managers = scenario
             .nodes

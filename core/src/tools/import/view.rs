@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{ImportSummary, InspectOutput, import_cluster};
+use super::{ImportSummary, InspectOutput, import};
 use crate::base::diagnostic::{Diagnostic, Severity};
 use crate::run::mask::{Audience, PlaceholderRequest, with_placeholders};
 
@@ -31,7 +31,7 @@ impl ImportView {
     /// Imports texts, each with its name. See [`import`].
     pub fn of(sources: &[(String, String)], redact: bool) -> Self {
         let inputs = sources.iter().map(|(_, text)| InspectOutput { text });
-        let imported = import_cluster(&inputs.collect::<Vec<_>>(), redact);
+        let imported = import(&inputs.collect::<Vec<_>>(), redact);
 
         let mut view = Self::default();
         for ((name, _), diagnostics) in sources.iter().zip(&imported.diagnostics) {

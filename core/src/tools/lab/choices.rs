@@ -5,8 +5,8 @@ use super::{Choice, ChoiceKind, ChoiceValue, Error, Lab, OpenChance, ParsedScena
 use crate::base::collections::StableSort as _;
 use crate::base::yaml::YamlDocument;
 use crate::manager::scheduler::tree::SpreadPreference;
+use crate::state::chance::Ties;
 use crate::state::chance::{ChoiceForm, Race};
-use crate::state::context::Ties;
 use crate::state::model::{Availability, Service, ServiceMode};
 use crate::state::store::Store;
 

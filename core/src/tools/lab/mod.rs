@@ -42,7 +42,7 @@ pub use crate::run::report::outcome::Outcome;
 pub use crate::run::report::problems::Problem;
 pub use crate::run::report::verdict::{Assumption, Verdict};
 pub use crate::run::scenario::{
-    ClusterBuilder, NodeBuilder, Operation, OperationKind, ParsedScenario, Scenario, node,
+    ClusterBuilder, NodeBuilder, Operation, OperationKind, ParsedScenario, node,
 };
 pub use crate::run::simulation::Budget;
 pub use crate::state::chance::{Choice, ChoiceKind, ChoiceValue};
@@ -151,12 +151,6 @@ impl From<String> for Source {
     }
 }
 
-impl From<Scenario> for Source {
-    fn from(scenario: Scenario) -> Self {
-        ParsedScenario::from(scenario).into()
-    }
-}
-
 impl From<ParsedScenario> for Source {
     fn from(scenario: ParsedScenario) -> Self {
         Self {
@@ -185,12 +179,12 @@ impl From<ClusterBuilder> for Source {
 
 impl From<&BatchInput> for Source {
     fn from(input: &BatchInput) -> Self {
-        let options = RunOptions::from(input.options);
+        let options = &input.options;
         let scenario = input.parse(&[]).map_err(Error::from);
         let mut keys = input.settings.iter().map(|it| it.name.as_str());
 
         Self {
-            scenario: scenario.map(|it| it.with_options(&options)),
+            scenario: scenario.map(|it| it.with_options(options)),
             sets_chance: options.seed.is_some()
                 || options.ties.is_some()
                 || keys.any(|key| choices::RANDOMNESS_KEYS.contains(&key))
@@ -327,7 +321,7 @@ impl Lab {
         if let Ok(scenario) = &mut self.scenario {
             scenario.seed = seed;
             scenario.mark_seed_as_given();
-            scenario.ties = crate::state::context::Ties::Seeded;
+            scenario.ties = scenario.ties.drawn();
         }
         self
     }
@@ -466,7 +460,7 @@ impl Lab {
     }
 
     /// Gives a scenario the files that its steps and some further lines read.
-    fn bring_files(&self, scenario: &mut Scenario, further_lines: &[Line]) {
+    fn bring_files(&self, scenario: &mut ParsedScenario, further_lines: &[Line]) {
         if let Some(read) = &self.files {
             simulation::bring_files_of(scenario, further_lines, |name| read(name));
         }

@@ -15,7 +15,7 @@ use crate::docker::cli::print::natural;
 use crate::run::console::Console;
 use crate::run::report::problems;
 use crate::run::report::timeline::{self, TimelineEntry};
-use crate::run::report::why::{self, NodeExplanation, ServiceExplanation, Why, WhyWithCauses};
+use crate::run::report::why::{self, NodeExplanation, ServiceExplanation, Why};
 use crate::run::scenario::{Action, NodeTerm, ParsedScenario};
 use crate::run::simulation::{FailedLine, Simulation};
 use crate::run::view::picture;
@@ -252,12 +252,6 @@ impl Session {
     /// beginning of an id. The result implements `Display`.
     pub fn explain(&self, task: &str) -> Result<Why, Error> {
         why::ask(self.simulation(), task).map_err(Error::Unknown)
-    }
-
-    /// Explains a task as [`explain`](Self::explain) does, and adds why it was removed, and why its
-    /// service was down or lacked tasks.
-    pub fn explain_with_causes(&self, task: &str) -> Result<WhyWithCauses, Error> {
-        why::ask_with_causes(self.simulation(), task).map_err(Error::Unknown)
     }
 
     /// Explains where the tasks of a service are, whether that is even, and which event made it so.

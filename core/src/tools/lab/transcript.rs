@@ -3,7 +3,7 @@
 use super::{Error, Lab, Operation, Session};
 use crate::base::units::{Bytes, Cpus};
 use crate::run::scenario::NodeSetup;
-use crate::state::context::Ties;
+use crate::state::chance::Ties;
 use crate::state::model::Availability;
 
 impl Lab {
@@ -33,7 +33,7 @@ impl Lab {
         let mut session = self.start()?;
         let scenario = session.initial_scenario();
         lines.extend(scenario.nodes.iter().map(machine_line));
-        if scenario.ties == Ties::Seeded {
+        if scenario.ties.is_drawn() {
             lines.push(format!("seed {}", scenario.seed));
         }
 
@@ -60,7 +60,7 @@ impl Lab {
         shown_count: usize,
         lines: &mut Vec<String>,
     ) -> usize {
-        let steps = session.saved().scenario.steps;
+        let steps = session.saved().steps;
         let new_steps = steps.iter().skip(shown_count);
         lines.extend(new_steps.map(|step| format!("$ {}", step.action.line())));
         lines.extend(session.placement().iter().map(|it| format!("  {it}")));

@@ -113,7 +113,7 @@ impl Session {
         let mut error = self.violation(&[effect], &[&update.service]);
         if let Error::Violated(counterexample) = &mut error {
             counterexample.kept = update.replay;
-            counterexample.kept.description = Some(counterexample.effect.clone());
+            counterexample.kept.description = Some(counterexample.effect.clone().into());
         }
         Err(error)
     }

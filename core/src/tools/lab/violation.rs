@@ -30,7 +30,7 @@ impl Session {
 
     fn counterexample(&self, effect: String, services: &[&str]) -> Counterexample {
         let mut kept = self.saved();
-        kept.description = Some(effect.clone());
+        kept.description = Some(effect.clone().into());
 
         // A session hides nothing from its test, but this text ends up in the logs of CI.
         let mask = kept.mask_of_records();

@@ -13,7 +13,7 @@ use crate::node::proxy::ProxyRoutes;
 use crate::node::traffic::{ClientSetup, TrafficTarget};
 use crate::run::report::routes::RouteResult;
 use crate::run::report::traffic;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
 use crate::state::model::{Node, NodeRole, PortConfig, PublishMode, Service, TaskState};
@@ -73,7 +73,7 @@ impl MaintenanceClients {
     /// clients. Also returns notes on what the clients do not test. The maintenance of the nodes in
     /// `turns` begins at `from`, and is expected to take `turn_ns` for each.
     pub(super) fn add_to(
-        scenario: &mut Scenario,
+        scenario: &mut ParsedScenario,
         settled: &Simulation,
         from: SimTime,
         turn_ns: u64,

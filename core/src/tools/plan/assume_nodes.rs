@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::docker::compose::{self, Purpose};
 use crate::node::proxy::needs_manager;
-use crate::run::scenario::{NodeSetup, Scenario};
+use crate::run::scenario::{NodeSetup, ParsedScenario};
 use crate::shell::HostShells;
 use crate::state::constraint::{Constraint, Operator, strip_prefix_fold};
 use crate::state::model::{NodeRole, ServiceMode, ServiceSpec};
@@ -18,7 +18,11 @@ use crate::swarm::local_data::may_have_local_data;
 ///
 /// A label that pins a service goes to one node. The values of any other label are assigned
 /// round-robin, workers first.
-pub fn assume_nodes(scenario: &mut Scenario, client: &HostShells, files: &[String]) -> Vec<String> {
+pub fn assume_nodes(
+    scenario: &mut ParsedScenario,
+    client: &HostShells,
+    files: &[String],
+) -> Vec<String> {
     let specs = specs_of(client, "", files);
     RequiredNodeAttributes::of(&specs)
         .assign_to(&mut scenario.nodes)

@@ -2,7 +2,7 @@
 
 use crate::base::diagnostic::Span;
 use crate::docker::compose::{self, Purpose, StackConfig};
-use crate::run::scenario::{Existing, Located, Scenario};
+use crate::run::scenario::{Existing, Located, ParsedScenario};
 use crate::shell::HostShells;
 use crate::state::api;
 use crate::state::model::OVERLAY;
@@ -14,7 +14,7 @@ const PREDEFINED_NETWORKS: [&str; 6] = ["bridge", "default", "host", "ingress", 
 /// Returns their names, or an empty list if the files cannot be read. Skips the networks in
 /// `created`, which an earlier stack creates.
 pub fn assume_external(
-    scenario: &mut Scenario,
+    scenario: &mut ParsedScenario,
     client: &HostShells,
     files: &[String],
     created: &[String],
@@ -25,7 +25,7 @@ pub fn assume_external(
 /// Like [`assume_external`], for an imported cluster. Adds only the kinds of objects that the
 /// import could not read.
 pub fn assume_unread(
-    scenario: &mut Scenario,
+    scenario: &mut ParsedScenario,
     client: &HostShells,
     files: &[String],
 ) -> Vec<String> {
@@ -42,7 +42,7 @@ pub fn assume_unread(
 
 /// Adds the missing external objects of each kind for which `assumes_kind` is true.
 fn assume(
-    scenario: &mut Scenario,
+    scenario: &mut ParsedScenario,
     client: &HostShells,
     files: &[String],
     created: &[String],

@@ -9,7 +9,7 @@ use crate::run::report::finding::{
     SwarmFinding,
 };
 use crate::run::report::verdict::AssumptionKind;
-use crate::run::scenario::{Existing, Scenario};
+use crate::run::scenario::{Existing, ParsedScenario};
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
 use crate::state::message::finding;
@@ -37,7 +37,7 @@ pub(super) const UNSEEN: [(AssumptionKind, &str); 5] = [
 pub(super) fn assume_unseen(
     plan: &mut DeploymentPlan,
     before: &Context,
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     config: &StackConfig,
     options: &PlanOptions,
 ) {
@@ -267,7 +267,7 @@ fn add_assumptions(plan: &mut DeploymentPlan) {
 pub(super) fn add_spec_findings(
     plan: &mut DeploymentPlan,
     after: &Simulation,
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     config: Option<&StackConfig>,
 ) {
     let mut findings = spec_findings(after.swarm(), scenario, &|service| {

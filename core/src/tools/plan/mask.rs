@@ -12,7 +12,7 @@ use crate::base::credentials::{self, MASK, TextKind};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose::LABEL_IMAGE;
 use crate::run::mask::{KnownValues, StackWords, ValueMask, is_word_separator, mask_for_field};
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::state::context::Context;
 
 /// The path prefixes of the spec fields whose old values are shown, because they are the point of a
@@ -71,7 +71,7 @@ impl HiddenValues {
     /// before any is deployed.
     pub(super) fn for_stacks(
         context: &Context,
-        scenario: &Scenario,
+        scenario: &ParsedScenario,
         stacks: &[Deployment],
     ) -> Vec<Self> {
         let mut values = KnownValues::default();

@@ -58,7 +58,7 @@ use crate::run::report::document::FileLocation;
 use crate::run::report::finding::ServiceProblem;
 use crate::run::report::routes::RouteResult;
 use crate::run::report::verdict::Verdict;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
 use crate::shell::{HostShells, quoted};
 use crate::state::message::Message;
@@ -111,7 +111,7 @@ impl Deployment {
     }
 
     /// The command that deploys the stack.
-    pub(crate) fn line(&self, cluster: &Scenario, options: &PlanOptions) -> String {
+    pub(crate) fn line(&self, cluster: &ParsedScenario, options: &PlanOptions) -> String {
         // The user's environment is passed on for the stack files, but must not point this command
         // at a real engine.
         let names_engine = ["DOCKER_HOST", "DOCKER_CONTEXT"]
@@ -348,7 +348,7 @@ impl Deployment {
     pub fn plan(
         &self,
         simulation: &Simulation,
-        scenario: &Scenario,
+        scenario: &ParsedScenario,
         options: &PlanOptions,
     ) -> DeploymentPlan {
         let (mut plans, _) =

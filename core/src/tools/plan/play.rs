@@ -17,7 +17,7 @@ use crate::run::report::document::FileLocation;
 use crate::run::report::finding::{FindingKind, ServiceProblem, SwarmFinding, SwarmObserver};
 use crate::run::report::timeline;
 use crate::run::report::verdict::Verdict;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunLimit, Simulation};
 use crate::run::view::picture;
 use crate::state::context::{Context, FaultEvent, Record, RecordKind};
@@ -37,7 +37,7 @@ const SETTLE_NS: u64 = 5 * MINUTE;
 pub(crate) fn plan_in_turn(
     stacks: &[Deployment],
     start: &Simulation,
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     options: &PlanOptions,
 ) -> (Vec<DeploymentPlan>, Simulation) {
     // All stacks share one mask. If values are shown, the cluster keeps the mask that it has.
@@ -106,7 +106,7 @@ impl StacksPreview {
     fn deploy(
         stacks: &[Deployment],
         start: &Simulation,
-        scenario: &Scenario,
+        scenario: &ParsedScenario,
         options: &PlanOptions,
     ) -> Self {
         let mut preview = Self {
@@ -152,7 +152,7 @@ struct StackPlanner<'p> {
     config: Result<StackConfig, ComposeError>,
     /// The cluster before this stack is deployed.
     before: &'p Simulation,
-    scenario: &'p Scenario,
+    scenario: &'p ParsedScenario,
     options: &'p PlanOptions,
     losses: &'p PlanLosses<'p>,
 }
@@ -548,7 +548,7 @@ impl DeploymentRun {
         services
     }
 
-    fn events(&self, scenario: &Scenario) -> Vec<PlanEvent> {
+    fn events(&self, scenario: &ParsedScenario) -> Vec<PlanEvent> {
         let store = &self.fork.swarm().kernel.store;
         let lines = timeline::TimelineBuilder::resuming(
             self.fork.records(),

@@ -4,14 +4,14 @@
 use super::Deployment;
 use crate::base::collections::{BTreeSet, FlatSet};
 use crate::docker::compose::{referred_files, variable_uses};
-use crate::run::scenario::{Action, Scenario, Step};
+use crate::run::scenario::{Action, ParsedScenario, Step};
 use crate::run::simulation::{Simulation, follow_lines};
 use crate::shell::{HostShells, quoted};
 
 /// Adds the variables of `caller` to a scenario. Skips variables that the scenario's own steps and
 /// files mention, because they would change the cluster that these steps build. Call this before
 /// the planned files are added.
-pub fn share_variables(cluster: &mut Scenario, caller: &HostShells) {
+pub fn share_variables(cluster: &mut ParsedScenario, caller: &HostShells) {
     let mut mentioned = used_by_steps(cluster);
     let in_files = cluster.files.values().flat_map(|text| in_script(text));
     mentioned.extend(in_files.map(str::to_owned));
@@ -52,7 +52,7 @@ pub(crate) fn export_line(
 /// steps keep theirs.
 pub fn override_variables(
     simulation: &mut Simulation,
-    cluster: &mut Scenario,
+    cluster: &mut ParsedScenario,
     deployment: &Deployment,
     caller: &HostShells,
 ) {
@@ -72,7 +72,7 @@ pub fn override_variables(
 }
 
 /// Returns the variables that the stack files or the steps of the scenario use.
-pub(super) fn used(cluster: &Scenario, stacks: &[Deployment]) -> BTreeSet<String> {
+pub(super) fn used(cluster: &ParsedScenario, stacks: &[Deployment]) -> BTreeSet<String> {
     let mut names = used_by_steps(cluster);
     let client = cluster.client();
     names.extend(
@@ -84,7 +84,7 @@ pub(super) fn used(cluster: &Scenario, stacks: &[Deployment]) -> BTreeSet<String
     names
 }
 
-fn used_by_steps(cluster: &Scenario) -> BTreeSet<String> {
+fn used_by_steps(cluster: &ParsedScenario) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     let followed = follow_lines(cluster);
     let client = &followed.client;

@@ -188,7 +188,7 @@ impl StackProject {
         }
 
         let (cluster, assumed) = cluster_for(&specs, source, &[])?;
-        Ok((cluster.scenario.nodes, assumed))
+        Ok((cluster.nodes, assumed))
     }
 
     /// Generates the nodes again for the services with `edits` applied. None unless `scenario`

@@ -156,7 +156,7 @@ impl<'p> ProjectPlans<'p> {
         // running.
         let changed = self.review.with_changes(&self.given_cluster, &[change])?;
         let mut cluster = self.given_cluster.clone();
-        cluster.nodes = changed.scenario.nodes;
+        cluster.nodes = changed.nodes;
         let start = self
             .project
             .settle(&mut cluster, &self.run_options)

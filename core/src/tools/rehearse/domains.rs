@@ -2,7 +2,7 @@
 
 use crate::base::collections::{FlatMap, FlatSet, Outlined};
 use crate::run::scenario::NodeTerm;
-use crate::run::scenario::{Claim, Scenario, is_zone_name};
+use crate::run::scenario::{Claim, ParsedScenario, is_zone_name};
 use crate::state::model::{Labels, Node, NodeState};
 use crate::swarm::Swarm;
 
@@ -78,7 +78,7 @@ pub(crate) fn matches_name_or_label(node: &Node, subject: &str) -> bool {
 
 /// Returns whether a label key divides the nodes into zones. It does if it is named like a zone, if
 /// a service spreads its tasks over it, or if an expectation counts tasks by it.
-pub(crate) fn is_zone_key(swarm: &Swarm, scenario: &Scenario, key: &str) -> bool {
+pub(crate) fn is_zone_key(swarm: &Swarm, scenario: &ParsedScenario, key: &str) -> bool {
     let services = swarm.kernel.store.services();
     let spread_labels = services.flat_map(|it| &it.spec.task.placement.preferences);
     let claims = scenario.expectations.iter().map(|it| it.claim.strict());
@@ -93,7 +93,7 @@ pub(crate) fn is_zone_key(swarm: &Swarm, scenario: &Scenario, key: &str) -> bool
 
 /// Returns the label keys that name zones and have several values, so that tasks can be spread over
 /// them.
-pub(crate) fn zone_keys(swarm: &Swarm, scenario: &Scenario) -> FlatSet<String> {
+pub(crate) fn zone_keys(swarm: &Swarm, scenario: &ParsedScenario) -> FlatSet<String> {
     let mut seen = FlatSet::new();
     let keys = FailureDomain::of(swarm).into_iter().map(|it| it.key);
     let repeated: FlatSet<String> = keys.filter(|key| !seen.insert(key.clone())).collect();

@@ -12,14 +12,14 @@ use crate::docker::compose::{self, StackConfig};
 use crate::node::proxy::{ProxyRoutes, needs_manager};
 use crate::run::report::finding::{FindingDetail, FindingKind, RatedFinding, SwarmFinding};
 use crate::run::report::rooms::NodeCapacity;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::state::context::Context;
 use crate::state::engine::{Image, WellKnownImage};
 use crate::state::message::{finding as message, risk, tip};
 use crate::state::model::{
     Mount, Node, NodeRole, RestartCondition, Service, ServiceMode, ServiceSpec, UpdateOrder,
 };
-use crate::state::registry::{declared_image, image_mistakes, lacked_program, uses_well_known};
+use crate::state::registry::{declared_image, image_mistakes, lacked_program};
 use crate::swarm::kept_data::{FurtherTask, KeptData, kept_data};
 use crate::swarm::local_data::host_path;
 use crate::swarm::{Entrance, Swarm};
@@ -31,7 +31,7 @@ const FIRST_CHECK_MAX_NS: u64 = MINUTE;
 /// `scenario` is the scenario that `swarm` runs.
 pub(crate) fn spec_findings(
     swarm: &Swarm,
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     is_selected: &dyn Fn(&Service) -> bool,
 ) -> Vec<RatedFinding> {
     let context = &swarm.kernel;
@@ -295,13 +295,17 @@ pub(crate) fn late_check_ns(spec: &ServiceSpec) -> Option<u64> {
 /// Finds a reason why a container of the real image would not keep running. A mistake that follows
 /// from the image's tag fails the swarmlab command. A missing variable does not, because it may be
 /// unset only where swarmlab runs.
-fn exit_finding(context: &Context, scenario: &Scenario, service: &Service) -> Option<RatedFinding> {
+fn exit_finding(
+    context: &Context,
+    scenario: &ParsedScenario,
+    service: &Service,
+) -> Option<RatedFinding> {
     let name = service.name();
     let container = &service.spec.task.container;
     let image = WellKnownImage::of(container.origin())?;
 
     // Skip an image whose behaviour is simulated, because the run itself then shows the problem.
-    let is_simulated = uses_well_known(&context.settings)
+    let is_simulated = context.settings.uses_well_known_images
         || declared_image(&context.settings, container.origin())
             .is_some_and(Image::describes_process);
     if is_simulated {
@@ -322,7 +326,7 @@ fn exit_finding(context: &Context, scenario: &Scenario, service: &Service) -> Op
 
 /// Finds a variable that a service does not set, although its `image` exits without it.
 fn missing_variable(
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     service: &Service,
     image: &'static WellKnownImage,
 ) -> Option<SwarmFinding> {

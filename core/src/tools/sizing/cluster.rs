@@ -1,7 +1,7 @@
 //! Builds copies of a cluster with any number of workers, for `swarmlab size`.
 
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
-use crate::run::scenario::{NodeSetup, ParsedScenario, Scenario, default_address};
+use crate::run::scenario::{NodeSetup, ParsedScenario, default_address};
 use crate::run::simulation::RunOptions;
 use crate::shell::HostShells;
 use crate::state::model::{Availability, Labels, NodeRole, SpecEdit};
@@ -160,7 +160,7 @@ impl ResizableCluster {
             node.address = default_address(scenario.nodes.len() + originals.len());
             node.labels
                 .retain(|key, value| !identifying.contains(&(key, value)));
-            scenario.add_node(node, self.scenario.own_engine(&original.name));
+            scenario.nodes.push(node);
         }
     }
 }
@@ -177,9 +177,9 @@ pub(super) struct ResizedCluster {
 impl ResizedCluster {
     /// Forgets the imported tasks of removed workers, so that they are scheduled on other nodes.
     fn forget_tasks_of_removed_nodes(&mut self) {
-        let Scenario {
+        let ParsedScenario {
             nodes, existing, ..
-        } = &mut self.scenario.scenario;
+        } = &mut self.scenario;
         if let Some(tasks) = &mut existing.tasks {
             let names = node_names(nodes);
             tasks.retain(|task| names.contains(&task.node));

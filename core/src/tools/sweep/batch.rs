@@ -153,8 +153,9 @@ impl SweepBatch {
         options.keeps_moments = true;
 
         // A sweep over seeds asks for odds, so the seeds have to decide the scheduler's ties too.
-        let asks_for_odds = self.sweep.seeds.is_some();
-        options.tie_rule = asks_for_odds.then(|| scenario.tie_rule_for_odds());
+        if self.sweep.seeds.is_some() {
+            options.ties.get_or_insert(scenario.ties.for_odds());
+        }
         (seed, options)
     }
 

@@ -5,7 +5,7 @@ use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
 use crate::run::report::outcome::Outcome;
 use crate::run::scenario::{ParsedScenario, ScenarioText, Setting};
-use crate::run::simulation::Options;
+use crate::run::simulation::RunOptions;
 
 /// The parameter values and the seed for one run of a sweep.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -62,7 +62,7 @@ impl Run {
         text: &str,
         given: &[Setting],
         files: &BTreeMap<String, String>,
-        mut options: Options,
+        mut options: RunOptions,
     ) -> Result<Played, Diagnostics> {
         let settings = [given, &self.settings].concat();
         let overridden = ScenarioText::new(text, &settings).beside(files);
@@ -71,11 +71,11 @@ impl Run {
         let mut seed = options.seed.unwrap_or(scenario.seed);
         if let Some(offset) = self.seed_offset {
             seed = seed.wrapping_add(offset.into());
-            scenario.set_tie_rule(scenario.tie_rule_for_odds());
+            scenario.ties = scenario.ties.for_odds();
         }
         options.seed = Some(seed);
 
-        let outcome = Outcome::of_run(&scenario, &options.into())?;
+        let outcome = Outcome::of_run(&scenario, &options)?;
         Ok(Played { seed, outcome })
     }
 }

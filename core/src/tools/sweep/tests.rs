@@ -382,7 +382,7 @@ fn single_runs_give_the_records_of_the_batch() {
                 SCENARIO,
                 &[],
                 &files,
-                crate::run::simulation::Options::default(),
+                crate::run::simulation::RunOptions::default(),
             )
         })
         .collect();

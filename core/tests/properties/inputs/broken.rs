@@ -181,7 +181,7 @@ fn try_import(text: &str) {
         for diagnostics in &imported.diagnostics {
             let _ = diagnostics.render(text, "x", false);
         }
-        if let Some(scenario) = imported.scenario.map(ParsedScenario::from) {
+        if let Some(scenario) = imported.scenario {
             let again = scenario.to_yaml();
             match ParsedScenario::parse(&again) {
                 Ok((scenario, _)) => play(&scenario),

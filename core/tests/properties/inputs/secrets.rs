@@ -77,9 +77,7 @@ fn cluster() -> Value {
 
 fn imported(cluster: &Value, redact: bool) -> Option<ParsedScenario> {
     let text = &cluster.to_string();
-    import(&[InspectOutput { text }], redact)
-        .scenario
-        .map(ParsedScenario::from)
+    import(&[InspectOutput { text }], redact).scenario
 }
 
 /// `form` is the new text, in which `*` stands for the old one and `@@` for the marker.

@@ -4,11 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use proptest::prelude::*;
-use swarmlab_core::internal::context::{Components, Settings, Ties};
+use swarmlab_core::internal::context::{Components, Settings};
 use swarmlab_core::internal::kernel::World as _;
 use swarmlab_core::internal::model::{ServiceMode, SlotKey, Task, TaskState};
 use swarmlab_core::internal::swarm::Swarm;
 use swarmlab_core::internal::time::MINUTE;
+use swarmlab_core::values::Ties;
 
 use crate::generators::{self, Driver, cluster, plan, plan_with, service};
 use crate::scheduler::scene::{picture, task_writes};

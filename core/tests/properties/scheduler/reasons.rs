@@ -246,10 +246,10 @@ fn assert_reasons(session: &Session) {
 
         if task.desired_state == TaskState::Remove {
             let answer = session
-                .explain_with_causes(&context.store.task_name(task))
+                .explain(&context.store.task_name(task))
                 .expect("a task");
             // Otherwise a newer task has that name.
-            if answer.why.life.is_some_and(|it| it.id == id) {
+            if answer.life.is_some_and(|it| it.id == id) {
                 let removal = answer.removal.expect("a reason");
                 assert_removal(
                     task,
@@ -261,7 +261,12 @@ fn assert_reasons(session: &Session) {
         } else if context.store.task(task.id).is_some() {
             let why = session.explain(&id).expect("a task");
             let before = Traced::after(&records[..index]);
-            assert_placement(task, why.reason().expect("a reason"), &before, &after);
+            assert_placement(
+                task,
+                why.reason.as_ref().expect("a reason"),
+                &before,
+                &after,
+            );
         }
     }
 }

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
-use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::internal::time::{SECOND, SimTime};
 
 use crate::docker::commands::{typed, typed_at};
@@ -24,7 +24,7 @@ steps:
 ";
 
 fn started() -> Simulation {
-    let (_, mut run) = simulation(SCENARIO, Options::default());
+    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
     run.run_until(SimTime::from_secs(10));
     run
 }
@@ -580,7 +580,7 @@ cluster: {managers: [{name: manager1, availability: drain}], workers: 2}
 images: {who: {answer: '{hostname}'}}
 until: 300s
 ";
-    let (_, mut run) = simulation(scenario, Options::default());
+    let (_, mut run) = simulation(scenario, RunOptions::default());
     let mut text = String::new();
     for (on, line) in [
         (

@@ -13,7 +13,7 @@ use expect_test::{expect, expect_file};
 use swarmlab_core::internal::docker::cli::tree::ROOT;
 use swarmlab_core::internal::model::TaskState;
 use swarmlab_core::internal::report::timeline;
-use swarmlab_core::internal::simulation::Options;
+use swarmlab_core::internal::simulation::RunOptions;
 use swarmlab_core::internal::time::SimTime;
 
 use self::stories::{STORIES, Story};
@@ -46,7 +46,7 @@ steps:
         };
         let _ = writeln!(text, "- {{at: {at}s, {what}}}");
     }
-    let (scenario, mut run) = simulation(&text, Options::default());
+    let (scenario, mut run) = simulation(&text, RunOptions::default());
     run.run_to_end();
     let lines = timeline::lines(run.records(), &run.swarm().kernel.store, &scenario);
     let told = lines
@@ -262,7 +262,7 @@ fn some_changes_replace_tasks() {
     let mut others: Vec<String> = Vec::new();
     let mut refused = String::new();
     for change in CHANGES {
-        let (_, mut run) = simulation(RUNNING, Options::default());
+        let (_, mut run) = simulation(RUNNING, RunOptions::default());
         run.run_until(SimTime::from_secs(20));
         let answer = typed(&mut run, &format!("docker service update -d {change} web"));
         if !answer.starts_with("exit 0") {

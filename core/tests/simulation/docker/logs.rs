@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use expect_test::expect;
 use swarmlab_core::internal::context::RecordKind;
-use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::internal::time::SimTime;
 
 use crate::docker::commands::{typed, typed_at};
@@ -27,7 +27,7 @@ steps:
 ";
 
 fn started() -> Simulation {
-    let (_, mut run) = simulation(SCENARIO, Options::default());
+    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
     run.run_until(SimTime::from_secs(10));
     run
 }
@@ -68,7 +68,7 @@ steps:
     --constraint node.role==worker
     alpine:3 /bin/ash -c \"while true; do echo 'Replicated Service'; sleep 3; done\"
 ",
-        Options::default(),
+        RunOptions::default(),
     );
     run.run_until(SimTime::from_secs(9));
     let logs = typed(&mut run, "docker service logs -t swarm-replicated");

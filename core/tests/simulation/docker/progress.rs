@@ -9,7 +9,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::internal::time::SECOND;
 
 use crate::docker::commands::{masked, printed_by, typed};
@@ -66,7 +66,7 @@ fn shown(run: &mut Simulation, line: &str) -> BTreeSet<String> {
 #[test]
 fn progress_of_the_real_client() {
     let mut differences = String::new();
-    let (_, mut run) = simulation(SCENARIO, Options::default());
+    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
     typed(&mut run, "docker service create --name tt app:1");
     for block in PROGRESS.trim_end().split("\n\n") {
         let mut expected = block.lines();

@@ -7,7 +7,7 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, ExpectFile, expect, expect_file};
-use swarmlab_core::internal::simulation::{Options, RunOptions, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::internal::time::{SECOND, SimTime};
 
 use crate::docker::commands::typed_at;
@@ -30,7 +30,7 @@ fn session(run: &mut Simulation, lines: &str) -> String {
 
 /// Runs commands on a new swarm.
 pub(crate) fn play(scenario: &str, lines: &str) -> String {
-    let (_, mut run) = simulation(scenario, Options::default());
+    let (_, mut run) = simulation(scenario, RunOptions::default());
     run.run_until(SimTime::from_secs(1));
     session(&mut run, lines)
 }

@@ -5,7 +5,7 @@
 #![cfg(debug_assertions)]
 
 use swarmlab_core::internal::model::TaskState;
-use swarmlab_core::internal::simulation::Options;
+use swarmlab_core::internal::simulation::RunOptions;
 
 const SCENARIO: &str = "
 cluster: {managers: 1}
@@ -16,7 +16,7 @@ steps:
 #[test]
 #[should_panic(expected = "no task moves backwards")]
 fn a_broken_invariant_stops_the_run() {
-    let (_, mut simulation) = crate::simulation(SCENARIO, Options::default());
+    let (_, mut simulation) = crate::simulation(SCENARIO, RunOptions::default());
     simulation.run_to_end();
 
     let mut swarm = simulation.swarm().clone();

@@ -2,7 +2,6 @@
 
 use expect_test::expect;
 use swarmlab_core::internal::chance::{ChoiceKind, Race};
-use swarmlab_core::internal::report::why;
 use swarmlab_core::lab::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
@@ -33,7 +32,7 @@ fn a_process_that_exits_at_once_takes_a_start_first_service_down() {
     assert_eq!(usual.prints(REPLICAS), "0/1");
     assert_eq!(races(&usual), ["instant-exit seen-running"]);
     let why = usual.session.explain("web.1").expect("a task");
-    assert!(why::render(&why).contains("The race `instant-exit`"));
+    assert!(why.to_string().contains("The race `instant-exit`"));
 
     let other = bad_update(
         "start-first",

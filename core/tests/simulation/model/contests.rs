@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use swarmlab_core::internal::context::RecordKind;
 use swarmlab_core::internal::model::TaskState;
-use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::internal::store::{Change, Delta};
 use swarmlab_core::internal::time::SimTime;
 
@@ -23,7 +23,7 @@ steps:
 - {{at: 5s, run: docker service create -d --name big --mode global --reserve-cpu 1.5 --network net app}}
 "
     );
-    let (_, mut run) = simulation(&text, Options::default());
+    let (_, mut run) = simulation(&text, RunOptions::default());
     run.run_until(SimTime::from_secs(14));
     run
 }

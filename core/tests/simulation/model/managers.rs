@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
 use swarmlab_core::internal::context::RecordKind;
-use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::internal::time::{DAY, SimTime};
 
 use crate::docker::commands::check_stories;
@@ -34,7 +34,7 @@ fn told(run: &Simulation) -> String {
 }
 
 fn check(text: &str, expected: &Expect) -> Simulation {
-    let (_, mut run) = simulation(text, Options::default());
+    let (_, mut run) = simulation(text, RunOptions::default());
     run.run_to_end();
     expected.assert_eq(&told(&run));
     run
@@ -321,7 +321,10 @@ steps:
 
 #[test]
 fn a_quiet_week_of_a_large_swarm_has_no_events() {
-    let (_, mut run) = simulation("cluster: {managers: 7, workers: 1000}", Options::default());
+    let (_, mut run) = simulation(
+        "cluster: {managers: 7, workers: 1000}",
+        RunOptions::default(),
+    );
     // The scheduler evaluates the initial nodes once.
     run.run_until(SimTime::from_secs(1));
     let events = run.moment().events;
@@ -432,7 +435,7 @@ steps:
 - {{at: 5s, crash: manager2}}
 {steps}"
     );
-    let (_, mut run) = simulation(&text, Options::default());
+    let (_, mut run) = simulation(&text, RunOptions::default());
     run.run_to_end();
     let ends = run.records().iter().filter_map(|record| match record.what {
         RecordKind::Exit { process, code } => Some(format!("{process}: {code} at {}", record.at)),

@@ -99,7 +99,7 @@ fn an_explanation_has_the_cause_beside_the_error_of_docker() {
     let mut session = session(&["docker service create -d --name web --limit-memory 256M small"]);
     session.advance(Duration::from_secs(20));
 
-    let task = session.explain_with_causes("web.1").unwrap().to_string();
+    let task = session.explain("web.1").unwrap().to_string();
     let service = session.explain_service("web").unwrap().to_string();
     for text in [task, service] {
         assert!(text.contains("task: non-zero exit (137)"), "{text}");

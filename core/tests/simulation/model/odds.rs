@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use swarmlab_core::internal::chance::TieRule;
-use swarmlab_core::internal::context::Ties;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
+use swarmlab_core::values::Ties;
 
 use crate::Played;
 
@@ -50,18 +49,14 @@ steps: [{{run: docker service create -d --name web nginx}}]"
 fn a_saved_file_keeps_the_rule_and_the_join_order() {
     let saved = parsed("{ties: realistic, cluster: {managers: 1, join_order: unknown}}").to_yaml();
     assert!(saved.contains("  join_order: unknown\n"), "{saved}");
-    assert_eq!(parsed(&saved).tie_rule(), TieRule::Realistic);
-    assert_eq!(parsed(&saved).ties, Ties::Seeded);
+    assert_eq!(parsed(&saved).ties, Ties::Realistic);
 }
 
 #[test]
 fn odds_are_realistic_unless_the_file_is_seeded() {
-    let rule = |text| parsed(text).tie_rule_for_odds();
-    assert_eq!(rule("{cluster: {managers: 1}}"), TieRule::Realistic);
-    assert_eq!(
-        rule("{ties: seeded, cluster: {managers: 1}}"),
-        TieRule::Seeded
-    );
+    let rule = |text| parsed(text).ties.for_odds();
+    assert_eq!(rule("{cluster: {managers: 1}}"), Ties::Realistic);
+    assert_eq!(rule("{ties: seeded, cluster: {managers: 1}}"), Ties::Seeded);
 }
 
 #[test]

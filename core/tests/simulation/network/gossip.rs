@@ -4,13 +4,13 @@ use std::fmt::Write as _;
 
 use expect_test::expect;
 use swarmlab_core::internal::report::traffic;
-use swarmlab_core::internal::simulation::Options;
+use swarmlab_core::internal::simulation::RunOptions;
 
 use crate::simulation;
 
 /// The results of all clients, each with the causes of its failures.
 pub(crate) fn requests(text: &str) -> String {
-    let (_, mut run) = simulation(text, Options::default());
+    let (_, mut run) = simulation(text, RunOptions::default());
     run.run_to_end();
 
     let mut summary = String::new();
@@ -227,7 +227,7 @@ expect:
 - {{at: 40s, service: web, serving: 1}}
 "
         );
-        let (scenario, mut run) = simulation(&text, Options::default());
+        let (scenario, mut run) = simulation(&text, RunOptions::default());
         run.run_to_end();
         let problems = swarmlab_core::internal::report::problems::of(&run, &scenario.expectations);
         assert!(problems.is_empty(), "{check}: {problems:?}");

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::internal::time::SimTime;
 
 use crate::docker::commands::{typed, typed_at};
@@ -14,7 +14,7 @@ until: 300s
 ";
 
 fn started() -> Simulation {
-    let (_, mut run) = simulation(SCENARIO, Options::default());
+    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
     run.run_until(SimTime::from_secs(1));
     run
 }

@@ -6,7 +6,7 @@ use expect_test::{Expect, expect};
 use swarmlab_core::experiment::Experiment;
 use swarmlab_core::internal::context::RecordKind;
 use swarmlab_core::internal::report::traffic;
-use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::internal::time::format_briefly;
 use swarmlab_core::internal::time::{MILLISECOND, SimTime};
 
@@ -32,7 +32,7 @@ steps:
 }
 
 fn played(text: &str) -> Simulation {
-    let (_, mut run) = simulation(text, Options::default());
+    let (_, mut run) = simulation(text, RunOptions::default());
     run.run_to_end();
     run
 }
@@ -342,13 +342,13 @@ fn the_trace_holds_the_numbers_of_every_second() {
     let (_, sums) = run.swarm().traffic.sums().next().expect("a client");
     assert_eq!((sent, ended), (sums.counts.sent, sums.counts.sent));
     // Pausing the run to inspect it does not change the result.
-    let (_, mut halting) = simulation(&text, Options::default());
+    let (_, mut halting) = simulation(&text, RunOptions::default());
     for step in 1..600 {
         halting.run_until(SimTime(step * 97 * MILLISECOND));
     }
     halting.run_to_end();
     assert_eq!(halting.fingerprint(), run.fingerprint());
-    let (_, mut back) = simulation(&text, Options::default());
+    let (_, mut back) = simulation(&text, RunOptions::default());
     back.run_to_end();
     back.seek(SimTime::from_secs(21));
     let early = told(&back);
@@ -414,8 +414,8 @@ fn the_same_run_with_one_thing_otherwise() {
         UPDATE,
     );
     let (scenario, _) = swarmlab_core::scenario::ParsedScenario::parse(&text).expect("a scenario");
-    let experiment = Experiment::of_usual_changes(&scenario, &Options::default().into())
-        .expect("a valid scenario");
+    let experiment =
+        Experiment::of_usual_changes(&scenario, &RunOptions::default()).expect("a valid scenario");
     let mut lines = Vec::new();
     for case in experiment.usual_cases().0 {
         let counts = &case.traffic[0].counts;

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use expect_test::{Expect, expect};
 use swarmlab_core::internal::report::finding::causes;
 use swarmlab_core::internal::report::why;
-use swarmlab_core::internal::simulation::{Options, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::lab::{Lab, Search, SequenceSearch};
 
 use crate::simulation;
@@ -19,7 +19,7 @@ until: 90s
 steps:
 - run: docker service create -d --name web {rest}"
     );
-    let (_, mut run) = simulation(&text, Options::default());
+    let (_, mut run) = simulation(&text, RunOptions::default());
     run.run_to_end();
     run
 }
@@ -38,11 +38,7 @@ fn check(rest: &str, expected: &Expect) {
 fn the_explanation_of_a_task_ends_with_the_chains_of_its_service() {
     let run =
         play("nginx\n- run: docker service create -d --name db redis\n- {at: 10s, kill: web.1}");
-    let explain = |task| {
-        why::ask_with_causes(&run, task)
-            .expect("it exists")
-            .to_string()
-    };
+    let explain = |task| why::ask(&run, task).expect("it exists").to_string();
     assert!(explain("web.1").contains("web was down for 5.6s because web.1 was killed at 10s."));
     assert!(!explain("db.1").contains("was down"));
 }
@@ -366,7 +362,7 @@ fn the_chain_of_a_counterexample_is_that_of_its_kept_scenario() {
         .counterexample
         .as_ref()
         .expect("web goes down");
-    let (_, mut run) = simulation(&story.kept.to_yaml(), Options::default());
+    let (_, mut run) = simulation(&story.kept.to_yaml(), RunOptions::default());
     run.run_to_end();
     assert_eq!(
         story.cause.as_ref().map(ToString::to_string),

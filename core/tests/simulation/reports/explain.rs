@@ -2,13 +2,13 @@
 
 use expect_test::{Expect, expect};
 use swarmlab_core::internal::report::why;
-use swarmlab_core::internal::simulation::Options;
+use swarmlab_core::internal::simulation::RunOptions;
 
 use crate::simulation;
 
 /// Runs a scenario to its end and explains a task.
 fn check(scenario: &str, task: &str, expected: &Expect) {
-    let (_, mut run) = simulation(scenario, Options::default());
+    let (_, mut run) = simulation(scenario, RunOptions::default());
     run.run_to_end();
     let text = why::ask(&run, task).expect("the task").to_string();
     let (decision, _) = text.split_once("\nHistory").expect("a history");

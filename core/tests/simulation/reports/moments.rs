@@ -3,7 +3,7 @@
 use expect_test::expect;
 use swarmlab_core::internal::cause::EffectKind;
 use swarmlab_core::internal::report::finding::causes;
-use swarmlab_core::internal::simulation::Options;
+use swarmlab_core::internal::simulation::RunOptions;
 use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::internal::view::narration::narration;
 
@@ -19,7 +19,7 @@ steps:
 
 #[test]
 fn a_worker_is_marked_as_down_because_its_manager_is_cut_off() {
-    let (_, mut run) = simulation(PARTITION, Options::default());
+    let (_, mut run) = simulation(PARTITION, RunOptions::default());
     run.run_to_end();
 
     let details = narration(&run).stops.into_iter().flat_map(|it| it.details);
@@ -31,10 +31,8 @@ fn a_worker_is_marked_as_down_because_its_manager_is_cut_off() {
 #[test]
 fn a_run_that_forgets_its_past_is_played_again_for_its_moments() {
     let [kept, forgotten] = [false, true].map(|forget_past| {
-        let options = Options {
-            forget_past,
-            ..Options::default()
-        };
+        let mut options = RunOptions::default();
+        options.forget_past = forget_past;
         let (_, mut run) = simulation(PARTITION, options);
         run.run_to_end();
         narration(&run)
@@ -53,7 +51,7 @@ steps:
 - {at: 10s, run: docker service scale -d web=0}
 - {at: 1m, run: docker volume rm files}
 ";
-    let (_, mut run) = simulation(text, Options::default());
+    let (_, mut run) = simulation(text, RunOptions::default());
     run.run_to_end();
 
     let loss = causes::of(&run)

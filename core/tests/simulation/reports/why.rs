@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use expect_test::{Expect, expect};
 use swarmlab_core::internal::cause::life;
 use swarmlab_core::internal::report::why;
-use swarmlab_core::internal::simulation::Options;
+use swarmlab_core::internal::simulation::RunOptions;
 use swarmlab_core::lab::Lab;
 
 use crate::simulation;
@@ -192,7 +192,7 @@ fn an_old_task_by_its_id() {
 images: {bad: {exits: {code: 1, after: 2s}}}
 until: 9s
 steps: [{run: docker service create -d --name web bad}]";
-    let (_, mut run) = simulation(text, Options::default());
+    let (_, mut run) = simulation(text, RunOptions::default());
     run.run_to_end();
     let context = &run.swarm().kernel;
     let first = context.store.tasks().next().expect("a task");
@@ -214,7 +214,7 @@ steps: [{run: docker service create -d --name web bad}]";
            1.100s  running on manager1
            3.100s  failed: task: non-zero exit (1): replaced by 1k0yn60v0efw57ynnfguemek9 after a delay of 5s; the restart condition is any
          after it  1k0yn60v0efw57ynnfguemek9
-    "#]].assert_eq(&why::render(&why));
+    "#]].assert_eq(&why.to_string());
     let value = serde_json::to_value(&why).expect("plain data");
     assert_eq!(value["life"]["state"], "failed");
     assert_eq!(value["verdict"]["verdict"], "placed");

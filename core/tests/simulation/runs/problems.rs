@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
 use swarmlab_core::internal::context::RecordKind;
-use swarmlab_core::internal::simulation::{Options, RunOptions, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::scenario::ParsedScenario;
 
 use crate::simulation;
@@ -43,7 +43,7 @@ fn check(lines: &[(&str, &str)], expected: &Expect) {
         let at = index + 1;
         let _ = writeln!(text, "- {{at: {at}s, on: {on}, run: \"{line}\"}}");
     }
-    let (_, mut run) = simulation(&text, Options::default());
+    let (_, mut run) = simulation(&text, RunOptions::default());
     run.run_to_end();
     let mut told = String::new();
     for record in run.records() {

@@ -5,19 +5,19 @@ use swarmlab_core::internal::explore::sweep::{Sweep, SweepBatch};
 use swarmlab_core::internal::lab::{Lab, Outcome, ParsedScenario, Search, Verdict};
 use swarmlab_core::internal::maintenance::{MaintenanceOptions, Order, OrderBy, Rehearsal};
 use swarmlab_core::internal::plan::PlanOptions;
-use swarmlab_core::internal::simulation::{Budget, Options, RunOptions, Simulation, bring_files};
+use swarmlab_core::internal::simulation::{Budget, RunOptions, Simulation, bring_files};
 use swarmlab_core::internal::sizing::{self, Lose, ResizableCluster};
 use swarmlab_core::internal::{plan, time::SECOND};
 use swarmlab_core::scenario::Action;
 
 /// The names of the functions that report success.
 fn successes(scenario: &ParsedScenario) -> Vec<&'static str> {
-    let options = Options::default();
+    let options = RunOptions::default();
     let mut cluster = scenario.clone();
     cluster
         .files
         .insert("other.yml".into(), "services: {it: {image: nginx}}".into());
-    let mut run = Simulation::start(&cluster, &options.into()).expect("a scenario");
+    let mut run = Simulation::start(&cluster, &options).expect("a scenario");
     run.run_to_end();
     let deployment = plan::Deployment {
         stack: "other".into(),
@@ -47,7 +47,7 @@ fn successes(scenario: &ParsedScenario) -> Vec<&'static str> {
     let verdicts = [
         (
             "run",
-            Outcome::of_run(scenario, &options.into()).is_ok_and(|it| it.succeeds(false)),
+            Outcome::of_run(scenario, &options).is_ok_and(|it| it.succeeds(false)),
         ),
         ("lab", lab.run().is_ok()),
         ("check", lab.check(&search).is_ok_and(|it| it.hold())),
@@ -65,7 +65,7 @@ fn successes(scenario: &ParsedScenario) -> Vec<&'static str> {
         ),
         (
             "maintain",
-            Rehearsal::prepare(scenario, &options.into(), &maintenance)
+            Rehearsal::prepare(scenario, &options, &maintenance)
                 .is_ok_and(|it| it.play(OrderBy::Given, &[]).succeeds()),
         ),
         (

@@ -1,6 +1,6 @@
 //! Work that `check` and `sweep` skip or share between runs must not change a result.
 
-use swarmlab_core::internal::simulation::{ExpectationOutcome, Options};
+use swarmlab_core::internal::simulation::{ExpectationOutcome, RunOptions};
 use swarmlab_core::internal::time::{MILLISECOND, SimTime};
 
 use crate::simulation;
@@ -19,10 +19,8 @@ expect:
   - {at: end, service: web, running: 2}
   - {at: end, output_of: docker service ls, contains: 2/2}
 ";
-    let options = Options {
-        untraced: true,
-        ..Options::default()
-    };
+    let mut options = RunOptions::default();
+    options.untraced = true;
     let (_, mut run) = simulation(text, options);
     run.run_to_end();
     assert_eq!(run.failed_line_count(), 0, "{:?}", run.failed_lines());
@@ -37,7 +35,7 @@ cluster: {managers: 1}
 steps:
   - {at: 1s, run: docker service create -d --name $NAME app}
 ";
-    let (_, start) = simulation(text, Options::default());
+    let (_, start) = simulation(text, RunOptions::default());
     for name in ["web", "db", "web"] {
         let mut fork = start.fork();
         fork.type_line("manager1", &format!("export NAME={name}"));
@@ -63,12 +61,10 @@ steps:
 
 #[test]
 fn untraced_runs_have_the_same_statistics_of_requests() {
-    let options = Options {
-        untraced: true,
-        ..Options::default()
-    };
+    let mut options = RunOptions::default();
+    options.untraced = true;
     let (_, mut untraced) = simulation(BALANCED, options);
-    let (_, mut traced) = simulation(BALANCED, Options::default());
+    let (_, mut traced) = simulation(BALANCED, RunOptions::default());
     for ms in [5_000, 10_050, 25_500, 60_000] {
         for run in [&mut untraced, &mut traced] {
             run.run_until(SimTime(ms * MILLISECOND));
@@ -81,7 +77,7 @@ fn untraced_runs_have_the_same_statistics_of_requests() {
 
 #[test]
 fn a_load_balancer_notices_a_process_that_begins_to_listen() {
-    let (_, mut run) = simulation(BALANCED, Options::default());
+    let (_, mut run) = simulation(BALANCED, RunOptions::default());
     let mut counts_at = |seconds| {
         run.run_until(SimTime::from_secs(seconds));
         let (_, sums) = run.swarm().traffic.sums().next().expect("a client");
@@ -103,7 +99,7 @@ steps:
 expect:
   - {always: {from: 5s}, service: web, serving: 1}
 ";
-    let (_, mut run) = simulation(text, Options::default());
+    let (_, mut run) = simulation(text, RunOptions::default());
     run.run_until(SimTime::from_secs(12));
     assert_eq!(run.judgements()[0].outcome, ExpectationOutcome::Fails);
 }

@@ -3,12 +3,12 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
-use swarmlab_core::internal::context::Ties;
 use swarmlab_core::internal::explore::compare::{
     self, Both, Comparing, Comparison, ComparisonView,
 };
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
+use swarmlab_core::values::Ties;
 
 const SHOP: &str = "\
 cluster:

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use expect_test::expect;
 use swarmlab_core::internal::maintenance::{MaintenanceOptions, Order, Rehearsal};
-use swarmlab_core::internal::simulation::{Options, RunOptions};
+use swarmlab_core::internal::simulation::RunOptions;
 use swarmlab_core::internal::time::SECOND;
 
 /// Maintains three workers of a cluster with 38 ports, in which `web` runs on worker12 and `db` on worker10. Requests
@@ -22,7 +22,7 @@ steps:
 {rest}",
         others.join(" ")
     );
-    let (scenario, _) = crate::simulation(&text, Options::default());
+    let (scenario, _) = crate::simulation(&text, RunOptions::default());
     let question = MaintenanceOptions {
         reboot_ns: 20 * SECOND,
         order: Order::Given(["worker9", "worker10", "worker11"].map(String::from).into()),

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use expect_test::{expect, expect_file};
 use swarmlab_core::internal::plan::{self, Deployment, PlanOptions};
-use swarmlab_core::internal::simulation::{Options, RunOptions, Simulation};
+use swarmlab_core::internal::simulation::{RunOptions, Simulation};
 use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::scenario::ParsedScenario;
 
@@ -325,7 +325,7 @@ files:
   s.yml: 'services: {{dns: {{image: dns, ports: {written:?}}}}}'",
                 running.join(", ")
             ),
-            Options::default(),
+            RunOptions::default(),
         );
         run.run_until(SimTime::from_secs(30));
         let question = Deployment {

@@ -1,7 +1,7 @@
 //! The loss of nodes in a plan, and what a plan says that it does not know.
 
 use swarmlab_core::internal::plan::{self, Deployment, DeploymentPlan, PlanOptions};
-use swarmlab_core::internal::simulation::Options;
+use swarmlab_core::internal::simulation::RunOptions;
 
 /// A plan for a service that needs all of these workers.
 fn planned(workers: usize, heartbeat: &str, mode: &str) -> DeploymentPlan {
@@ -17,7 +17,7 @@ files:
         deploy: {{mode: {mode}, replicas: {workers}, placement: {{max_replicas_per_node: 1}}}}
 until: 1m"
     );
-    let (scenario, mut run) = crate::simulation(&text, Options::default());
+    let (scenario, mut run) = crate::simulation(&text, RunOptions::default());
     run.run_to_end();
     let deployment = Deployment {
         stack: "s".to_owned(),

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use swarmlab_core::internal::context::{Components, RecordKind, Settings, Ties};
+use swarmlab_core::internal::context::{Components, RecordKind, Settings};
 use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
 use swarmlab_core::internal::kernel::World as _;
 use swarmlab_core::internal::model::{
@@ -13,6 +13,7 @@ use swarmlab_core::internal::model::{
 use swarmlab_core::internal::store::{Change, Delta, Transaction};
 use swarmlab_core::internal::swarm::Swarm;
 use swarmlab_core::internal::time::{MILLISECOND, SimTime};
+use swarmlab_core::values::Ties;
 
 use super::agents::Act;
 use super::{ExistingTask, Update, Vector};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use swarmlab_core::internal::constraint::Constraint;
-use swarmlab_core::internal::context::{Settings, Ties};
+use swarmlab_core::internal::context::Settings;
 use swarmlab_core::internal::ids::{IdTexts, NodeId, ServiceId, TaskId};
 use swarmlab_core::internal::model::{
     self, Annotations, ContainerSpec, DriverConfig, Engine, GenericRequest, GenericResource, Mount,
@@ -15,6 +15,7 @@ use swarmlab_core::internal::rng::Stream;
 use swarmlab_core::internal::store::Transaction;
 use swarmlab_core::internal::swarm::Swarm;
 use swarmlab_core::internal::time::{HOUR, SECOND};
+use swarmlab_core::values::Ties;
 
 use super::vector::{Generic, Node, Outcome, Spec, Step, Vector};
 use crate::scene::{self, VectorTaskTemplate};

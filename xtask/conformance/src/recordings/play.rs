@@ -11,7 +11,7 @@ use swarmlab_core::internal::ids::{NodeId, ServiceId, TaskId};
 use swarmlab_core::internal::model::{
     Availability, Node, NodeRole, NodeState, Platform, Service, ServiceMode, Task, UpdateState,
 };
-use swarmlab_core::internal::scenario::{Action, NodeSetup, ParsedScenario, Scenario};
+use swarmlab_core::internal::scenario::{Action, NodeSetup, ParsedScenario};
 use swarmlab_core::internal::store::{Change, Delta};
 use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::simulation::{RunOptions, Simulation};
@@ -100,14 +100,12 @@ pub fn scenario(recording: &Recording) -> ParsedScenario {
         ..NodeSetup::default()
     });
 
-    Scenario {
-        seed: 1,
-        nodes,
-        images: images(),
-        files: recording.files.clone().into_iter().collect(),
-        ..Scenario::default()
-    }
-    .into()
+    let mut scenario = ParsedScenario::default();
+    scenario.seed = 1;
+    scenario.nodes = nodes;
+    scenario.images = images();
+    scenario.files = recording.files.clone().into_iter().collect();
+    scenario
 }
 
 /// Plays a recording with its choices. Each command is typed when the original took effect.

@@ -14,7 +14,7 @@ use crate::shell::{Outside, Snag, absolute, below};
 use crate::state::context::GapKind;
 use crate::state::engine::WellKnownImage;
 use crate::state::model::{Mount, MountType, PortConfig, TaskSpec};
-use crate::state::registry::{is_listed, uses_well_known};
+use crate::state::registry::is_listed;
 use crate::swarm::Swarm;
 
 /// Where base images and the kernel have files.
@@ -287,7 +287,7 @@ pub(super) fn program_presence(
     );
 
     match WellKnownImage::has_program(container, file_name) {
-        Some(false) if probes_unlisted_image && uses_well_known(settings) => {
+        Some(false) if probes_unlisted_image && settings.uses_well_known_images => {
             ProgramPresence::Missing
         }
         Some(false) => ProgramPresence::Doubtful,

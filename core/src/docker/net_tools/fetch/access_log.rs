@@ -8,12 +8,11 @@ use std::net::Ipv4Addr;
 use super::{Fetch, Page};
 use crate::base::ids::TaskId;
 use crate::docker::container_fs::{container_files, image_of};
-use crate::state::registry::uses_well_known;
 use crate::swarm::Swarm;
 
 impl Fetch {
     pub(super) fn log_access(&self, swarm: &mut Swarm, task: TaskId, page: &Page) {
-        let is_logged = uses_well_known(&swarm.kernel.settings)
+        let is_logged = swarm.kernel.settings.uses_well_known_images
             && !swarm.mesh.contacts.is_probe
             && image_of(swarm, task) == "nginx"
             && !configures_own_log(swarm, task);

@@ -50,7 +50,7 @@ impl Console {
             machine.address
         );
         let mut scenario = ParsedScenario::clone(source);
-        scenario.add_node(machine, source.own_engine(&model.name));
+        scenario.nodes.push(machine);
 
         self.repeat_session_on(scenario)
             .map_err(|_| format!("the scenario cannot be simulated with {name}"))?;

@@ -11,7 +11,7 @@ use crate::state::message::{
     CommandLine, Message, finding, joined, placement, problem, service as message,
 };
 use crate::state::model::{Service, ServiceMode, Task, TaskState, UpdateState};
-use crate::state::registry::{image_mistakes, uses_well_known};
+use crate::state::registry::image_mistakes;
 use crate::swarm::{Quorum, ServiceStatus, Swarm, TaskEnd};
 
 /// One thing that is wrong with a service.
@@ -321,7 +321,7 @@ impl SwarmObserver<'_> {
         let error = last_failed.shown_error(&context.mask);
         let mut reasons = vec![finding::task_failed(&error)];
         reasons.extend(end.hidden_cause.map(HiddenCause::message));
-        if uses_well_known(&context.settings) {
+        if context.settings.uses_well_known_images {
             reasons.extend(image_mistakes(service.name(), &last_failed.spec.container));
         }
         if let Some(refusal) = proxy_config::refusal(context, last_failed) {

@@ -18,7 +18,7 @@ use crate::base::ids::NodeId;
 use crate::base::mask::ValueMask;
 use crate::base::time::SimTime;
 use crate::docker::cli::print::natural;
-use crate::run::scenario::{ParsedScenario, Scenario};
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::RunOptions;
 use crate::state::context::{RaftStep, Record, RecordKind};
 use crate::state::message::{Message, event, expect};
@@ -35,7 +35,7 @@ use names::ObjectNames;
 const TYPED_LINE_COUNT_MAX: usize = 8;
 
 /// The lines of a run. The texts of steps and expectations come from `scenario`.
-pub fn lines(records: &[Record], store: &Store, scenario: &Scenario) -> Vec<TimelineEntry> {
+pub fn lines(records: &[Record], store: &Store, scenario: &ParsedScenario) -> Vec<TimelineEntry> {
     lines_since(records, 0, |_| true, store, scenario)
 }
 
@@ -45,7 +45,7 @@ pub fn lines_since(
     first: usize,
     is_reported: impl Fn(&Record) -> bool,
     store: &Store,
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
 ) -> Vec<TimelineEntry> {
     let first = first.min(records.len());
     TimelineBuilder::resuming(records, first, store, scenario)
@@ -197,7 +197,7 @@ impl Pending {
 /// Turns the records of a run into lines one by one, in order, also during the run.
 #[derive(Clone, Debug)]
 pub struct TimelineBuilder<'s> {
-    scenario: &'s Scenario,
+    scenario: &'s ParsedScenario,
     mask: ValueMask,
     names: ObjectNames,
     /// The number of steps whose notes have been added.
@@ -222,7 +222,7 @@ pub struct TimelineBuilder<'s> {
 
 impl<'s> TimelineBuilder<'s> {
     /// Starts a timeline. The texts of steps and expectations come from `scenario`.
-    pub fn new(scenario: &'s Scenario) -> Self {
+    pub fn new(scenario: &'s ParsedScenario) -> Self {
         Self {
             scenario,
             mask: ValueMask::default(),
@@ -245,7 +245,7 @@ impl<'s> TimelineBuilder<'s> {
         records: &[Record],
         first: usize,
         store: &Store,
-        scenario: &'s Scenario,
+        scenario: &'s ParsedScenario,
     ) -> Self {
         let mut timeline_builder = Self::new(scenario).folding();
         timeline_builder.names = ObjectNames::of(records, store);
@@ -464,7 +464,7 @@ impl<'s> TimelineBuilder<'s> {
             && (step.at < record.at || (step.at == record.at && !is_change))
         {
             self.steps_noted += 1;
-            if let Some(note) = &step.note {
+            if let Some(note) = step.note.as_ref().map(|it| it.english()) {
                 self.push(step.at, EntryKind::Note, note.trim().to_owned());
             }
         }

@@ -11,7 +11,7 @@ use crate::shell::is_inert_system_file;
 use crate::state::context::{Context, GapKind, NotedGap};
 use crate::state::model::TaskSpec;
 use crate::state::observed::INFO;
-use crate::state::registry::{assumed_version, doubts, image_of, memory_of, uses_well_known};
+use crate::state::registry::{assumed_version, doubts, image_of, memory_of};
 use crate::swarm::Swarm;
 
 impl Verdict {
@@ -87,7 +87,7 @@ impl Verdict {
         self.assume(AssumptionKind::Image, unknown_images);
 
         // Images without memory matter most where others compete with them for it.
-        if !context.image_memory.is_empty() {
+        if context.tracks_memory {
             self.note_unstated_memory(context);
         }
         if context.images.has_lacked_registry {
@@ -103,7 +103,7 @@ impl Verdict {
         let versions = store.services().filter_map(|it| assumed_version(it));
         self.assume(AssumptionKind::ImageVersion, versions);
 
-        if !uses_well_known(&context.settings) {
+        if !context.settings.uses_well_known_images {
             let likely_mistakes = store
                 .services()
                 .flat_map(|service| doubts(context, service))

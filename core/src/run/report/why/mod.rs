@@ -29,7 +29,7 @@ pub use names::{AnyExplanation, ask_about, ask_about_node, ask_about_service, ex
 pub use node::{NodeExplanation, NodeTenant};
 pub use service::{NodeTaskCount, PlacementEvent, ServiceExplanation};
 pub(crate) use summary::PlacementHistory;
-pub use task::{TaskRemoval, Why, WhyWithCauses, ask, ask_with_causes, causes_of, render};
+pub use task::{TaskRemoval, Why, ask};
 pub use view::{AbsenceView, ExplanationView, PlacementEventView, TenantView};
 
 /// The text gives at most this many reasons why a node lacks a service.

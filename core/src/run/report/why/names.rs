@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::{NodeExplanation, ServiceExplanation, WhyWithCauses, ask_with_causes};
+use super::{NodeExplanation, ServiceExplanation, Why, ask};
 use crate::base::collections::BTreeSet;
 use crate::base::diagnostic::nearest;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
@@ -22,7 +22,7 @@ const NAME_COUNT_MAX: usize = 8;
 #[non_exhaustive]
 pub enum AnyExplanation {
     /// The name means a task.
-    Task(Box<WhyWithCauses>),
+    Task(Box<Why>),
     /// The name means a service.
     Service(ServiceExplanation),
     /// The name means a node.
@@ -101,7 +101,7 @@ fn explain_as_task(
     name: &str,
     meanings: Vec<String>,
 ) -> Result<AnyExplanation, String> {
-    match ask_with_causes(run, name) {
+    match ask(run, name) {
         Ok(mut answer) => {
             answer.other_meanings = meanings;
             Ok(AnyExplanation::Task(Box::new(answer)))

@@ -42,15 +42,27 @@ pub struct Why {
     /// service.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub races: Vec<DecidingRace>,
-}
-
-/// Explains a task, given by name (`web.3`: the newest one in its slot) or by the start of its id.
-/// The error about an unknown task names existing ones.
-pub fn ask(simulation: &Simulation, task: &str) -> Result<Why, String> {
-    match find_task(simulation, task) {
-        Some(task) => Ok(explain(simulation, task)),
-        None => Err(unknown_task(simulation, task)),
-    }
+    /// The explanations of the outages and other problems of the task's service, in order of time.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub causes: Vec<CauseChain>,
+    /// The rule that gave the task its node, or that keeps it pending.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<PlacementReason>,
+    /// Why scaling down has removed this task and not another.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub removal: Option<TaskRemoval>,
+    /// Why a global service has no such task now, as a sentence.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub absence: Option<String>,
+    /// Whether the task already had its node when the run began, so that the reason is not known.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_imported: bool,
+    /// A note for each spread preference of the service that has no effect.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<Message>,
+    /// How to ask for the service or the node with the name that was given, as `service:db`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub other_meanings: Vec<String>,
 }
 
 fn unknown_task(simulation: &Simulation, name: &str) -> String {
@@ -128,45 +140,15 @@ impl Why {
             life: None,
             stalls: Vec::new(),
             races: Vec::new(),
+            causes: Vec::new(),
+            reason: None,
+            removal: None,
+            absence: None,
+            is_imported: false,
+            notes: Vec::new(),
+            other_meanings: Vec::new(),
         }
     }
-
-    /// Returns the rule that gave the task its node, or that keeps it pending.
-    pub fn reason(&self) -> Option<&PlacementReason> {
-        self.life.as_ref()?.reason()
-    }
-}
-
-/// The explanation of a task, with the causes of what has gone wrong with its service.
-#[derive(Clone, Debug, Serialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[cfg_attr(feature = "schema", schemars(rename = "Why"))]
-#[non_exhaustive]
-pub struct WhyWithCauses {
-    /// The explanation of the task.
-    #[serde(flatten)]
-    pub why: Why,
-    /// The explanations of the outages and other problems of the task's service, in order of time.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub causes: Vec<CauseChain>,
-    /// The rule that gave the task its node, or that keeps it pending.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub reason: Option<PlacementReason>,
-    /// Why scaling down has removed this task and not another.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub removal: Option<TaskRemoval>,
-    /// Why a global service has no such task now, as a sentence.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub absence: Option<String>,
-    /// Whether the task already had its node when the run began, so that the reason is not known.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_imported: bool,
-    /// A note for each spread preference of the service that has no effect.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub notes: Vec<Message>,
-    /// How to ask for the service or the node with the name that was given, as `service:db`.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub other_meanings: Vec<String>,
 }
 
 /// The decision to remove a task when its service was scaled down.
@@ -180,9 +162,9 @@ pub struct TaskRemoval {
     pub reason: PlacementReason,
 }
 
-/// Explains a task as [`ask`] does. It adds why the task was removed or is missing, and the causes
-/// of the outages and other problems of its service.
-pub fn ask_with_causes(simulation: &Simulation, name: &str) -> Result<WhyWithCauses, String> {
+/// Explains a task, given by name (`web.3`: the newest one in its slot) or by the start of its id.
+/// The error about an unknown task names existing ones.
+pub fn ask(simulation: &Simulation, name: &str) -> Result<Why, String> {
     let task = find_task(simulation, name);
     let absence = missing_global_task(simulation, name);
     let why = match task {
@@ -193,15 +175,14 @@ pub fn ask_with_causes(simulation: &Simulation, name: &str) -> Result<WhyWithCau
 
     let removal = task.and_then(|it| simulation.removal(it.id));
     let service = task.and_then(|it| service_of(simulation, it));
-    Ok(WhyWithCauses {
-        reason: why.reason().cloned(),
-        why,
+    Ok(Why {
+        reason: why.life.as_ref().and_then(Life::reason).cloned(),
         causes: causes_of(simulation, name),
         removal: removal.map(|(at_ns, reason)| TaskRemoval { at_ns, reason }),
         absence,
         is_imported: task.is_some_and(|it| simulation.is_imported(it.id)),
         notes: service.map_or_else(Vec::new, |it| simulation.swarm().idle_spreads(it)),
-        other_meanings: Vec::new(),
+        ..why
     })
 }
 
@@ -235,7 +216,7 @@ fn missing_global_task(simulation: &Simulation, name: &str) -> Option<String> {
 
 /// Returns a [`CauseChain`] for each outage or other problem of a task's service. Returns none for
 /// an unknown task.
-pub fn causes_of(simulation: &Simulation, task: &str) -> Vec<CauseChain> {
+fn causes_of(simulation: &Simulation, task: &str) -> Vec<CauseChain> {
     let store = &simulation.swarm().kernel.store;
     let service = simulation
         .find_task(task)
@@ -249,10 +230,10 @@ pub fn causes_of(simulation: &Simulation, task: &str) -> Vec<CauseChain> {
     causes
 }
 
-impl WhyWithCauses {
+impl Why {
     /// Writes why scaling down has removed the task, if it has, and how the task was placed.
     fn write_decisions(&self, out: &mut String) -> fmt::Result {
-        let name = &self.why.name;
+        let name = &self.name;
         if let Some(TaskRemoval { at_ns, reason }) = &self.removal {
             writeln!(
                 out,
@@ -263,22 +244,22 @@ impl WhyWithCauses {
             out.push('\n');
         }
 
-        let is_removal_only_decision = self.removal.is_some() && self.why.explanation.is_none();
+        let is_removal_only_decision = self.removal.is_some() && self.explanation.is_none();
         if self.is_imported {
             writeln!(
                 out,
                 "{name} was imported with its node, so its history is not known."
             )?;
         } else if !is_removal_only_decision {
-            write_decision(out, &self.why);
+            write_decision(out, self);
         }
         Ok(())
     }
 }
 
-impl fmt::Display for WhyWithCauses {
+impl fmt::Display for Why {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = &self.why.name;
+        let name = &self.name;
         let mut out = String::new();
         if !self.other_meanings.is_empty() {
             let others = self.other_meanings.join(" or ");
@@ -290,7 +271,7 @@ impl fmt::Display for WhyWithCauses {
 
         if let Some(absence) = &self.absence {
             writeln!(out, "{absence}")?;
-            if self.why.life.is_none() {
+            if self.life.is_none() {
                 return f.write_str(&out);
             }
             out.push_str("\nIts last task there:\n");
@@ -300,19 +281,11 @@ impl fmt::Display for WhyWithCauses {
         for note in &self.notes {
             writeln!(out, "\nNote: {note}.")?;
         }
-        write_history(&mut out, &self.why);
+        write_history(&mut out, self);
 
         f.write_str(&out)?;
         self.causes.iter().try_for_each(|it| writeln!(f, "\n{it}"))
     }
-}
-
-/// Formats the explanation of a task as text.
-pub fn render(why: &Why) -> String {
-    let mut out = String::new();
-    write_decision(&mut out, why);
-    write_history(&mut out, why);
-    out
 }
 
 fn write_decision(out: &mut String, why: &Why) {
@@ -323,7 +296,11 @@ fn write_decision(out: &mut String, why: &Why) {
 
     if let (Some(at), Some(explanation)) = (why.decided_at_ns, &why.explanation) {
         let _ = writeln!(out, "At {at}:");
-        out.push_str(&text::render_with(explanation, why.reason(), &why.name));
+        out.push_str(&text::render_with(
+            explanation,
+            why.reason.as_ref(),
+            &why.name,
+        ));
     } else if is_pending {
         let _ = writeln!(
             out,
@@ -354,11 +331,5 @@ fn write_history(out: &mut String, why: &Why) {
             "\nThe race `{}`: {race}\n  → {}",
             race.choice, race.otherwise
         );
-    }
-}
-
-impl fmt::Display for Why {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&render(self))
     }
 }

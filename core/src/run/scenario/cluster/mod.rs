@@ -15,7 +15,7 @@ use self::short_forms::{NameOrNode, labels_in_any_form};
 use super::check::{Checker, DefinedNames};
 use super::engines::ClusterEngines;
 use super::running::TasksFile;
-use super::{NODE_COUNT_MAX, NodeSetup, PORT_RANGE, ParsedScenario, SEED_DEFAULT, Scenario};
+use super::{NODE_COUNT_MAX, NodeSetup, PORT_RANGE, ParsedScenario, SEED_DEFAULT};
 use crate::base::collections::{BTreeMap, BTreeSet, FlatMap};
 use crate::base::diagnostic::{Code, Diagnostics, Span};
 use crate::base::units::{Bytes, Cpus};
@@ -263,10 +263,9 @@ const CPU_NANO_DEFAULT: i64 = 4_000_000_000;
 const MEMORY_BYTES_DEFAULT: u64 = 8 << 30;
 const PLATFORM_DEFAULT: &str = "linux/x86_64";
 
-/// The machines of a cluster and their engines, as [`ParsedScenario`] has them.
+/// The machines of a cluster and their engines, as a scenario has them.
 pub(super) struct ClusterMachines {
     pub(super) nodes: Vec<NodeSetup>,
-    pub(super) engine_versions: BTreeMap<String, String>,
     pub(super) engines: ClusterEngines,
 }
 
@@ -281,8 +280,6 @@ pub(super) fn from_file(
         checker,
         counters: FlatMap::new(),
         nodes: Vec::new(),
-        engine_versions: BTreeMap::new(),
-        own_stores: BTreeMap::new(),
         cluster_store: file.image_store,
         is_full: false,
     };
@@ -303,11 +300,9 @@ pub(super) fn from_file(
     let fresh_store = choice.map(EngineRelease::image_store);
     ClusterMachines {
         nodes,
-        engine_versions: machines.engine_versions,
         engines: ClusterEngines {
             choice,
             image_store: file.image_store.or(fresh_store).unwrap_or_default(),
-            own_stores: machines.own_stores,
         },
     }
 }
@@ -338,11 +333,7 @@ fn to_scenario(
 ) -> Result<ParsedScenario, Diagnostics> {
     let mut diagnostics = Diagnostics::new();
     let mut checker = Checker::new(&mut diagnostics);
-    let ClusterMachines {
-        nodes,
-        engine_versions,
-        engines,
-    } = from_file(file, tree, &mut checker);
+    let ClusterMachines { nodes, engines } = from_file(file, tree, &mut checker);
     let span = tree.map_or(Span::default(), NodeRef::span);
     check(&nodes, span, &mut checker);
     if diagnostics.has_errors() {
@@ -350,12 +341,8 @@ fn to_scenario(
     }
 
     Ok(ParsedScenario {
-        scenario: Scenario {
-            seed: SEED_DEFAULT,
-            nodes,
-            ..Scenario::default()
-        },
-        engine_versions,
+        seed: SEED_DEFAULT,
+        nodes,
         engines,
         ..ParsedScenario::default()
     })
@@ -381,8 +368,6 @@ struct MachineList<'c, 'd> {
     /// The last number used for each name prefix.
     counters: FlatMap<String, u32>,
     nodes: Vec<NodeSetup>,
-    engine_versions: BTreeMap<String, String>,
-    own_stores: BTreeMap<String, ImageBackend>,
     /// The key `image_store` of the cluster.
     cluster_store: Option<ImageBackend>,
     /// Whether too many nodes have been reported.
@@ -425,16 +410,10 @@ impl MachineList<'_, '_> {
         }
 
         let role = file.role.or(list_role).unwrap_or_default();
-        let template = unnamed_node(file, role, spans, self.checker);
-        let own_store = self.own_store(file);
+        let mut template = unnamed_node(file, role, spans, self.checker);
+        template.image_store = self.own_store(file);
         for _ in 0..count {
             let name = self.next_name(file, role);
-            if let Some(store) = own_store {
-                self.own_stores.insert(name.clone(), store);
-            }
-            if let Some(version) = &file.engine_version {
-                self.engine_versions.insert(name.clone(), version.clone());
-            }
             self.nodes.push(NodeSetup {
                 name,
                 ..template.clone()
@@ -537,6 +516,8 @@ fn unnamed_node(
         plugins,
         paths: file.paths.clone(),
         ports_taken: file.ports_taken.clone(),
+        engine_version: file.engine_version.clone(),
+        image_store: file.image_store,
         joined: file.joined.unwrap_or(true),
         span: spans.span,
     }

@@ -6,7 +6,7 @@ use super::{
 };
 use crate::base::collections::{BTreeMap, FlatMap};
 use crate::base::units::{Bytes, Cpus};
-use crate::run::scenario::{NodeSetup, OwnEngine, ParsedScenario};
+use crate::run::scenario::{NodeSetup, ParsedScenario};
 use crate::state::engine::ImageBackend;
 use crate::state::model::{Availability, GenericResource, NodeRole};
 
@@ -44,7 +44,13 @@ fn grouped_entries(scenario: &ParsedScenario) -> Vec<NodeFile> {
     let mut counters: FlatMap<String, u32> = FlatMap::new();
 
     for (index, node) in scenario.nodes.iter().enumerate() {
-        let mut entry = node_to_file(node, index, written_engine(scenario, &node.name));
+        let mut entry = node_to_file(node, index);
+        // The machine's own version can imply another store than the one that the cluster states.
+        let store = scenario.image_store_of(node);
+        if store != scenario.engines.image_store {
+            entry.image_store = Some(store);
+        }
+
         let prefix = node.name.trim_end_matches(|c: char| c.is_ascii_digit());
         let counter = counters.entry(prefix.to_owned()).or_default();
         let has_next_number =
@@ -61,16 +67,6 @@ fn grouped_entries(scenario: &ParsedScenario) -> Vec<NodeFile> {
         }
     }
     entries
-}
-
-/// Returns what a machine has to state about its engine, beside the `image_store` of the cluster.
-fn written_engine(scenario: &ParsedScenario, machine: &str) -> OwnEngine {
-    let mut engine = scenario.own_engine(machine);
-    let store = scenario.image_store_of(machine);
-    if store != scenario.engines.image_store {
-        engine.image_store = Some(store);
-    }
-    engine
 }
 
 /// Whether an entry says no more than a count such as `workers: 3` does.
@@ -153,7 +149,7 @@ fn generic_to_file(resources: &[GenericResource]) -> BTreeMap<String, GenericFil
 }
 
 /// Converts the machine with this index, without its name and without defaults.
-fn node_to_file(node: &NodeSetup, index: usize, engine: OwnEngine) -> NodeFile {
+fn node_to_file(node: &NodeSetup, index: usize) -> NodeFile {
     let has_custom_address = !node.address.is_empty() && node.address != default_address(index);
     let platform = format!("{}/{}", node.platform.os, node.platform.architecture);
     let memory = node.memory_bytes.unsigned_abs();
@@ -165,8 +161,8 @@ fn node_to_file(node: &NodeSetup, index: usize, engine: OwnEngine) -> NodeFile {
         address: has_custom_address.then(|| node.address.clone()),
         labels: node.labels.clone(),
         engine_labels: node.engine_labels.clone(),
-        engine_version: engine.version,
-        image_store: engine.image_store,
+        engine_version: node.engine_version.clone(),
+        image_store: node.image_store,
         cpus: (node.cpu_nano != CPU_NANO_DEFAULT).then_some(Cpus(node.cpu_nano)),
         memory: (memory != MEMORY_BYTES_DEFAULT).then_some(Bytes(memory)),
         generic: generic_to_file(&node.generic),

@@ -4,8 +4,7 @@ use super::{EditError, MachineCount};
 use crate::base::collections::{BTreeSet, CollectTree as _, FlatMap};
 use crate::node::traffic::TrafficTarget;
 use crate::run::scenario::{
-    Action, Claim, Existing, NODE_COUNT_MAX, NodeSetup, ParsedScenario, Scenario, Selector,
-    default_address,
+    Action, Claim, Existing, NODE_COUNT_MAX, NodeSetup, ParsedScenario, Selector, default_address,
 };
 use crate::state::model::{Availability, NodeRole};
 
@@ -36,7 +35,7 @@ pub(crate) fn is_zone_name(key: &str) -> bool {
 }
 
 /// A new worker like `model`, outside of the swarm. It lacks the labels that mark only that node.
-pub(crate) fn twin(scenario: &Scenario, model: &NodeSetup, name: &str) -> NodeSetup {
+pub(crate) fn twin(scenario: &ParsedScenario, model: &NodeSetup, name: &str) -> NodeSetup {
     let nodes = &scenario.nodes;
     let mut twin = without_unique_labels(scenario, model);
 
@@ -60,7 +59,7 @@ pub(crate) fn twin(scenario: &Scenario, model: &NodeSetup, name: &str) -> NodeSe
 }
 
 /// Copies a machine without the labels whose keys no other machine has.
-fn without_unique_labels(scenario: &Scenario, model: &NodeSetup) -> NodeSetup {
+fn without_unique_labels(scenario: &ParsedScenario, model: &NodeSetup) -> NodeSetup {
     let nodes = &scenario.nodes;
     let mut copy = model.clone();
     copy.labels.retain(|key, _| {
@@ -145,7 +144,6 @@ impl ParsedScenario {
             joined: true,
             ..without_unique_labels(self, model)
         };
-        let engine = self.own_engine(&model.name);
         let mut zone_sizes = self.zone_sizes(role);
         let last_name = self.name_to_continue(role, model, &zone_sizes);
 
@@ -156,7 +154,7 @@ impl ParsedScenario {
                 ..template.clone()
             };
             move_to_smallest_zone(&mut node, &mut zone_sizes);
-            self.add_node(node, engine.clone());
+            self.nodes.push(node);
         }
         Ok(())
     }
@@ -227,7 +225,6 @@ impl ParsedScenario {
         };
 
         let (name, address) = self.free_identities(last_name).next().unwrap_or_default();
-        let engine = self.own_engine(&model.name);
         let node = NodeSetup {
             name: name.clone(),
             address,
@@ -236,7 +233,7 @@ impl ParsedScenario {
             joined,
             ..model
         };
-        self.add_node(node, engine);
+        self.nodes.push(node);
         Ok(name)
     }
 
@@ -297,8 +294,6 @@ impl ParsedScenario {
         }
 
         self.nodes.retain(|it| stays(&it.name));
-        self.engine_versions.retain(|name, _| stays(name));
-        self.engines.own_stores.retain(|name, _| stays(name));
         forget_machines(&mut self.existing, names);
         for client in &mut self.traffic {
             if let TrafficTarget::Port { nodes, .. } = &mut client.target {

@@ -244,7 +244,7 @@ impl ScenarioEdit {
     /// change, or else the path of a key, which is checked only when the change is made.
     pub(crate) fn parse_in_variant(
         text: &str,
-        scenario: &super::Scenario,
+        scenario: &super::ParsedScenario,
     ) -> Result<Self, EditError> {
         let Ok(setting) = text.parse::<Setting>() else {
             let example = "`managers=5` or the like";

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::ServiceId;
-use crate::run::scenario::{Claim, PlacementClaim, Scenario, SelectorIndex};
+use crate::run::scenario::{Claim, ParsedScenario, PlacementClaim, SelectorIndex};
 use crate::state::context::ChangedObjects;
 use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{SlotKey, Task, TaskState};
@@ -31,7 +31,7 @@ pub(in crate::run::simulation) struct InitialPlacements {
 }
 
 impl InitialPlacements {
-    pub(in crate::run::simulation) fn new(scenario: &Scenario, swarm: &Swarm) -> Self {
+    pub(in crate::run::simulation) fn new(scenario: &ParsedScenario, swarm: &Swarm) -> Self {
         let claims = scenario.expectations.iter().filter_map(|expectation| {
             match expectation.claim.strict() {
                 Claim::Placement(claim) if claim.stays => Some(ClaimInitialPlacement {

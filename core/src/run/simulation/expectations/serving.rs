@@ -4,7 +4,7 @@
 //! An upper bound guards against a second writer, which does harm even if no client reaches it, so
 //! it counts every healthy container.
 
-use crate::run::scenario::{Count, Scenario};
+use crate::run::scenario::{Count, ParsedScenario};
 use crate::state::model::Task;
 use crate::swarm::Swarm;
 
@@ -18,7 +18,7 @@ pub(in crate::run::simulation) enum ServingRule {
 }
 
 impl ServingRule {
-    pub(in crate::run::simulation) const fn of(scenario: &Scenario) -> Self {
+    pub(in crate::run::simulation) const fn of(scenario: &ParsedScenario) -> Self {
         if scenario.lesson.is_some() {
             Self::Healthy
         } else {

@@ -35,7 +35,7 @@ use crate::docker::daemon::runner::ContainerSite;
 use crate::docker::daemon::{self, Execution, NO_NODE, Wait};
 use crate::docker::http::{Request, Response};
 use crate::node::traffic::Traffic;
-use crate::run::scenario::{PlayedAction, Scenario, Step};
+use crate::run::scenario::{ParsedScenario, PlayedAction, Step};
 use crate::shell::Line;
 use crate::state::context::{Event, FaultEvent, Record, RecordKind};
 use crate::state::message::Message;
@@ -120,7 +120,7 @@ impl Stage {
     pub(super) fn new(
         mut swarm: Swarm,
         machines: Machines,
-        scenario: &Scenario,
+        scenario: &ParsedScenario,
         steps: Arc<[StagedStep]>,
         account: BudgetUsage,
     ) -> Self {

@@ -72,7 +72,7 @@ pub struct ReservationSight {
 }
 
 pub(super) fn uses(swarm: &Swarm) -> Vec<MemorySight> {
-    if swarm.kernel.image_memory.is_empty() {
+    if !swarm.kernel.tracks_memory {
         return Vec::new();
     }
     let nodes = swarm.kernel.store.nodes();

@@ -4,7 +4,7 @@
 use super::entries;
 use crate::base::units::{Bytes, Cpus};
 use crate::run::scenario::{
-    Claim, Count, NodeClaim, PageClaim, Reserved, Roles, Scenario, ServiceClaim, TrafficClaim,
+    Claim, Count, NodeClaim, PageClaim, ParsedScenario, Reserved, Roles, ServiceClaim, TrafficClaim,
 };
 use crate::state::context::Context;
 use crate::state::message::Message;
@@ -25,7 +25,7 @@ pub(super) struct GoalFact {
 
 /// Returns the candidate goals, given the final states with and without the solution.
 pub(super) fn candidate_goals(
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     solved: &Context,
     unsolved: &Context,
 ) -> Vec<GoalFact> {
@@ -50,7 +50,7 @@ pub(super) fn candidate_goals(
 }
 
 /// Returns the claims about services, their published ports, nodes and clients.
-fn claims(scenario: &Scenario, solved: &Store, unsolved: &Store) -> Vec<Claim> {
+fn claims(scenario: &ParsedScenario, solved: &Store, unsolved: &Store) -> Vec<Claim> {
     let mut claims = Vec::new();
     for service in solved.services() {
         claims.extend(service_claims(solved, service).map(Claim::Service));
@@ -163,7 +163,7 @@ fn node_claims(store: &Store, name: &str) -> impl Iterator<Item = NodeClaim> {
 }
 
 /// Returns two candidate goals for each node: that the service runs there, and that it does not.
-fn placement_claims(scenario: &Scenario, service: &Service) -> impl Iterator<Item = Claim> {
+fn placement_claims(scenario: &ParsedScenario, service: &Service) -> impl Iterator<Item = Claim> {
     const SOME: Count = Count::Between {
         at_least: Some(1),
         at_most: None,

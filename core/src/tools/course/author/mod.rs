@@ -12,7 +12,6 @@ use serde::{Deserialize, Serialize};
 use super::judge::is_lesson_step;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::console::Console;
-use crate::run::scenario::Teaching;
 use crate::run::scenario::{
     Action, Claim, Expectation, Lesson, ParsedScenario, Step, Translated, When,
 };
@@ -150,8 +149,6 @@ pub fn lesson(console: &Console, draft: &Draft, texts: &DraftTexts) -> ParsedSce
 
     scenario.title = Some(draft.title.clone());
     scenario.description = None;
-    // A new lesson does not inherit the ID or the texts of one that the session began with.
-    scenario.teaching = Teaching::default();
     scenario.lesson = Some(Lesson {
         begins,
         task: translated(&draft.task),

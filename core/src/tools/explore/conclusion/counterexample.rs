@@ -536,7 +536,7 @@ impl RunRecipe {
     ) {
         self.apply_choices_to(scenario);
         scenario.title = (!causes.is_empty()).then(|| causes.join(", "));
-        scenario.description = Some(format!("What this breaks: {broken}"));
+        scenario.description = Some(format!("What this breaks: {broken}").into());
         scenario.expectations = Vec::from_iter(expectation);
         // Drop the variants, because the search did not run them.
         scenario.variants.clear();

@@ -7,7 +7,7 @@ use super::check::Search;
 use crate::base::collections::{BTreeSet, FlatMap, FlatSet, StableSort as _};
 use crate::base::rng::Stream;
 use crate::base::time::{MINUTE, SimTime};
-use crate::run::scenario::{Action, ParsedScenario, Scenario};
+use crate::run::scenario::{Action, ParsedScenario};
 use crate::state::message::listed;
 use crate::tools::batch::from_line;
 use crate::tools::explore::requirements::baseline::{BaselineRun, FaultMoment};
@@ -104,7 +104,7 @@ impl SingleFaults {
     /// Lists each fault that can strike at each moment of the baseline `run`. A fault is left out,
     /// or *spared*, if the scenario runs a command on one of its nodes before the repair.
     pub(super) fn new(
-        scenario: &Scenario,
+        scenario: &ParsedScenario,
         run: &BaselineRun,
         search: &Search,
         list: CaseList,
@@ -163,7 +163,7 @@ fn describe_spared(subjects: FlatSet<&str>, spared_count: usize, moment_count: u
 
 /// Returns the nodes on which the scenario runs a command during a period.
 pub(super) fn nodes_with_commands(
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     period: RangeInclusive<SimTime>,
 ) -> FlatSet<&String> {
     let nodes = scenario.steps.iter().filter_map(|step| match &step.action {
@@ -175,7 +175,7 @@ pub(super) fn nodes_with_commands(
 
 /// Returns the nodes, the zones and then the tasks that can fail at a moment.
 fn fault_candidates<'s>(
-    scenario: &'s Scenario,
+    scenario: &'s ParsedScenario,
     domains: &'s [FailureDomain],
     moment: &'s FaultMoment,
 ) -> impl Iterator<Item = FaultCandidate<'s>> {

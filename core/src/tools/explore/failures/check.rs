@@ -23,8 +23,7 @@ use crate::run::report::verdict::never_placed;
 use crate::run::report::verdict::{self, Assumption};
 use crate::run::scenario::{Expectation, ParsedScenario, Step};
 use crate::run::simulation::{End, Prepared, RunOptions, Simulation, ToleranceDoubt};
-use crate::state::chance::{Explorer, TieRule};
-use crate::state::context::Ties;
+use crate::state::chance::{Explorer, Ties};
 use crate::tools::explore::requirements::baseline::{self, BaselineRun};
 use crate::tools::explore::requirements::fault::{Case, Kind, TimedFault};
 use crate::tools::explore::requirements::moments::{MomentLimits, RECOVERY_NS};
@@ -322,7 +321,7 @@ fn case_options(
     search: &Search,
 ) -> RunOptions {
     let mut options = options.clone();
-    if search.seed_count > 1 && user_scenario.tie_rule() != TieRule::Realistic {
+    if search.seed_count > 1 && options.ties_of(user_scenario) != Ties::Realistic {
         options.ties = Some(Ties::Seeded);
     }
     options
@@ -617,7 +616,7 @@ impl Check {
     pub(crate) fn scenario(&self, case: &Case) -> ParsedScenario {
         let mut scenario = self.scenario.clone();
         scenario.seed = case.seed;
-        scenario.set_tie_rule(self.options.tie_rule_of(&self.scenario));
+        scenario.ties = self.options.ties_of(&self.scenario);
         let steps = case.faults.iter().flat_map(TimedFault::steps);
         scenario.steps.extend(steps);
         scenario.steps.order_by_key(|step| step.at);

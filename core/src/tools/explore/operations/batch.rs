@@ -72,7 +72,7 @@ impl SequenceBatch {
         search: &SequenceSearch,
         _first_record: &str,
     ) -> Result<Self, Diagnostics> {
-        let space = SearchSpace::new(scenario, &input.options.into(), search)?;
+        let space = SearchSpace::new(scenario, &input.options, search)?;
         Ok(Self::of(input, scenario.mask_of_records(), space))
     }
 

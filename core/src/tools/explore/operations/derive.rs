@@ -5,7 +5,7 @@ use super::left_out::{OmissionReason, OmittedOperation};
 use super::{overlaps, scaling};
 use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::{Diagnostics, quoted_list};
-use crate::run::scenario::{Operation, OperationFilter, OperationKind, ParsedScenario, Scenario};
+use crate::run::scenario::{Operation, OperationFilter, OperationKind, ParsedScenario};
 use crate::state::model::{Availability, Node, NodeRole, Service, ServiceMode};
 use crate::swarm::Swarm;
 use crate::tools::rehearse::{FailureDomain, is_zone_key, live_nodes, nodes_named, zone_keys};
@@ -136,7 +136,7 @@ pub(super) fn operations_with(
     Ok(candidates.narrowed(operations, filter))
 }
 
-fn on_nodes(swarm: &Swarm, scenario: &Scenario) -> Vec<Operation> {
+fn on_nodes(swarm: &Swarm, scenario: &ParsedScenario) -> Vec<Operation> {
     let mut operations = Vec::new();
     for node in live_nodes(swarm) {
         if node.spec.availability != Availability::Drain {
@@ -229,7 +229,7 @@ fn obstacle_to_doubling(
 /// it does not.
 pub(crate) fn check_subject(
     swarm: &Swarm,
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     operation: &Operation,
 ) -> Result<(), String> {
     let subject = operation.subject.as_str();
@@ -293,7 +293,7 @@ pub(crate) fn replicas(service: &Service) -> Option<u64> {
 
 fn unjoined_machines<'s>(
     swarm: &'s Swarm,
-    scenario: &'s Scenario,
+    scenario: &'s ParsedScenario,
 ) -> impl Iterator<Item = &'s str> {
     let store = &swarm.kernel.store;
     scenario
@@ -308,7 +308,7 @@ fn unjoined_machines<'s>(
 /// outage.
 pub(crate) fn other_labels(
     swarm: &Swarm,
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     operations: &[Operation],
 ) -> Vec<String> {
     let others = FailureDomain::of(swarm).into_iter().filter(|domain| {

@@ -7,7 +7,7 @@ use super::derive::replicas;
 use super::lasting::room;
 use crate::base::collections::FlatSet;
 use crate::run::scenario::{
-    Claim, Count, NodeGrouping, PlacementClaim, Scenario, TaskTotals, When,
+    Claim, Count, NodeGrouping, ParsedScenario, PlacementClaim, TaskTotals, When,
 };
 use crate::state::model::Service;
 use crate::swarm::Swarm;
@@ -16,7 +16,7 @@ use crate::tools::explore::requirements::focus::eligible_nodes;
 /// Whether twice the replicas of a service break an `always` expectation wherever they run.
 pub(super) fn contradicts_expectation(
     swarm: &Swarm,
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     service: &Service,
 ) -> bool {
     let Some(count) = replicas(service) else {

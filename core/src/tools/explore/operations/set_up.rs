@@ -16,7 +16,7 @@ use crate::run::simulation::{
     Budget, ExpectationOutcome, Prepared, RunLimit, RunOptions, Simulation,
 };
 use crate::state::chance::Explorer;
-use crate::state::context::Ties;
+use crate::state::chance::Ties;
 use crate::state::model::Availability;
 use crate::tools::explore::requirements::baseline::{self, BaselineRun};
 use crate::tools::explore::requirements::moments::MomentLimits;
@@ -61,7 +61,7 @@ impl SetUpAnalysis {
     ) -> Result<Self, Diagnostics> {
         let mut scenario = without_reads(user_scenario);
         if search.seed_count > 1 {
-            scenario.ties = Ties::Seeded;
+            scenario.ties = scenario.ties.drawn();
         }
 
         let options: RunOptions = search.budget.into();
@@ -373,8 +373,7 @@ fn add_spare_machine(scenario: &mut ParsedScenario) -> Option<String> {
         .rfind(|it| it.availability == Availability::Active)?;
     let spare = twin(scenario, model, "new-node");
     let name = spare.name.clone();
-    let engine = scenario.own_engine(&model.name);
-    scenario.add_node(spare, engine);
+    scenario.nodes.push(spare);
     Some(name)
 }
 

@@ -2,7 +2,7 @@
 
 use crate::base::collections::FlatSet;
 use crate::base::time::{MILLISECOND, MINUTE, SECOND, SimTime};
-use crate::run::scenario::{Expectation, Scenario, When};
+use crate::run::scenario::{Expectation, ParsedScenario, When};
 use crate::run::simulation::Simulation;
 
 /// The time allowed for recovery after the last fault is reverted. A fixed end is postponed if it
@@ -61,7 +61,7 @@ impl MomentLimits {
     /// without failures, after its last warm-up. Earlier versions have no such moments.
     pub(crate) fn between_changes(
         self,
-        scenario: &Scenario,
+        scenario: &ParsedScenario,
         ended: &Simulation,
         expectations: &[Expectation],
     ) -> FlatSet<SimTime> {
@@ -131,7 +131,7 @@ impl MomentLimits {
     pub(crate) fn add_seconds_before_steps(
         self,
         chosen: &mut FlatSet<SimTime>,
-        scenario: &Scenario,
+        scenario: &ParsedScenario,
     ) {
         if !self.uses_current_rules {
             return;

@@ -5,7 +5,7 @@ use super::requirement::{MonitoredRequirement, Requirement};
 use crate::base::collections::FlatSet;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::report::finding::SwarmFinding;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{End, Simulation};
 use crate::state::message::listed;
 use crate::tools::rehearse::{ConvergenceRule, PATIENCE_NS, restarting_services};
@@ -26,7 +26,7 @@ pub(crate) struct RestartLoops {
 impl RestartLoops {
     /// Finds the restart loops of a run. None if the run ended by itself, or kept going for another
     /// reason.
-    pub(crate) fn of(scenario: &Scenario, ended: &Simulation, end: End) -> Option<Self> {
+    pub(crate) fn of(scenario: &ParsedScenario, ended: &Simulation, end: End) -> Option<Self> {
         if end != End::Overtime {
             return None;
         }

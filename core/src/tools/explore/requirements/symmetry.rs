@@ -15,8 +15,8 @@ use crate::run::scenario::{
 use crate::run::simulation::RunOptions;
 use crate::shell::{Call, Line, UNKNOWN};
 use crate::state::chance::Symmetry;
+use crate::state::chance::Ties;
 use crate::state::constraint::Constraint;
-use crate::state::context::Ties;
 use crate::state::facts::{digest, digest_all};
 use crate::state::model::{Availability, Node, NodeRole};
 use crate::swarm::Swarm;
@@ -28,7 +28,7 @@ pub(crate) fn enumerates_choices(
     options: &RunOptions,
     seed_count: u64,
 ) -> bool {
-    let is_fixed = scenario.fixes_ties || scenario.ties == Ties::Seeded || options.ties.is_some();
+    let is_fixed = scenario.fixes_ties || scenario.ties.is_drawn() || options.ties.is_some();
     !is_fixed && seed_count <= 1
 }
 
@@ -342,7 +342,7 @@ fn node_kinds(scenario: &ParsedScenario, mentions: &ScenarioMentions) -> Vec<(St
 
 fn are_interchangeable(scenario: &ParsedScenario, one: &NodeSetup, other: &NodeSetup) -> bool {
     is_like(one, other)
-        && scenario.engine_version_of(&one.name) == scenario.engine_version_of(&other.name)
+        && scenario.engine_version_of(one) == scenario.engine_version_of(other)
         && !placements(scenario).any(|claim| claim.distinguishes(one, other))
 }
 
@@ -392,6 +392,9 @@ fn is_like(one: &NodeSetup, other: &NodeSetup) -> bool {
         plugins,
         paths,
         ports_taken,
+        // `are_interchangeable` compares the versions, which the cluster can supply.
+        engine_version: _,
+        image_store: _,
         name: _,
         address: _,
         joined: _,

@@ -140,7 +140,7 @@ impl RunRecipe {
         scenario.choices = user_choices.chain(&self.choices).cloned().collect();
         scenario.seed = self.seed;
         if self.draw == RecipeDraw::Random {
-            scenario.set_tie_rule(scenario.tie_rule_for_odds());
+            scenario.ties = scenario.ties.for_odds();
         }
     }
 

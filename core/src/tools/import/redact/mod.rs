@@ -15,8 +15,7 @@ use crate::base::collections::{CollectTree as _, FlatMap, StableSort as _};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose::LABEL_IMAGE;
 use crate::run::scenario::{
-    Action, Existing, ExistingTask, Located, NodeSetup, ParsedScenario, Scenario, Step,
-    default_address,
+    Action, Existing, ExistingTask, Located, NodeSetup, ParsedScenario, Step, default_address,
 };
 use crate::run::simulation::BUILT_IN;
 use crate::state::api::{DataSpec, Ipam, IpamRange, Network};
@@ -45,7 +44,7 @@ pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
         .filter_map(|step| redactor.crash_step(step))
         .collect();
 
-    let redacted = Scenario {
+    ParsedScenario {
         // The title and the notes of the steps need no redaction, because the import has written
         // them itself.
         title: scenario.title.clone(),
@@ -55,27 +54,7 @@ pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
         nodes,
         steps,
         existing: redactor.existing(&scenario.existing),
-        ..Scenario::default()
-    };
-
-    let versions = scenario.engine_versions.iter().map(|(node, version)| {
-        (
-            redactor.word("node", node),
-            version_number(version).to_owned(),
-        )
-    });
-    let engine_versions = versions.collect_tree();
-
-    let mut engines = scenario.engines.clone();
-    let stores = scenario.engines.own_stores.iter();
-    engines.own_stores = stores
-        .map(|(node, store)| (redactor.word("node", node), *store))
-        .collect_tree();
-
-    ParsedScenario {
-        scenario: redacted,
-        engine_versions,
-        engines,
+        engines: scenario.engines.clone(),
         ..ParsedScenario::default()
     }
 }
@@ -345,6 +324,7 @@ impl Redactor {
         let labels = self.labels(&node.labels);
         let engine_labels = self.labels(&node.engine_labels);
         let generic = self.generic_resources(node);
+        let version = node.engine_version.as_deref().map(version_number);
 
         let plugins = node.plugins.iter().map(|plugin| Plugin {
             // The kind reveals nothing, because the import keeps only docker's own kinds of
@@ -368,6 +348,8 @@ impl Redactor {
                 os: self.platform(&node.platform.os),
             },
             availability: node.availability,
+            engine_version: version.map(str::to_owned),
+            image_store: node.image_store,
             joined: node.joined,
             ..NodeSetup::default()
         }

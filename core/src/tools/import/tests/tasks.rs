@@ -216,7 +216,7 @@ fn without_tasks_the_placement_is_a_guess() {
     ];
     let all = ["a", "b"].map(node).concat() + &services.concat();
     let (scenario, said) = imported(&[all], false);
-    let existing = scenario.expect("a scenario").scenario.existing;
+    let existing = scenario.expect("a scenario").existing;
     assert!(existing.has_guessed_placement());
     let order: Vec<&str> = existing
         .services

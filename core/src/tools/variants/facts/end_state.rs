@@ -17,7 +17,7 @@ use crate::node::agent::Standalone;
 use crate::run::cause::triggers::TriggerKind;
 use crate::run::moments::{MomentEvent, RunMoments, TaskMoments};
 use crate::run::scenario::FactTopic;
-use crate::run::scenario::{NodeSetup, Scenario};
+use crate::run::scenario::{NodeSetup, ParsedScenario};
 use crate::state::message::{Message, cause, compare, experiment as message};
 use crate::state::model::{
     Availability, Node, NodeRole, NodeState, PortConfig, PublishMode, Service, Task, TaskState,
@@ -30,7 +30,7 @@ use crate::swarm::{ServiceStatus, Swarm};
 const NAME_COUNT_MAX: usize = 3;
 
 pub(super) fn facts(
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     swarm: &Swarm,
     moments: &RunMoments<'_>,
 ) -> Vec<OutcomeFact> {
@@ -51,7 +51,11 @@ pub(super) fn facts(
     facts
 }
 
-fn node_facts(scenario: &Scenario, swarm: &Swarm, moments: &RunMoments<'_>) -> Vec<OutcomeFact> {
+fn node_facts(
+    scenario: &ParsedScenario,
+    swarm: &Swarm,
+    moments: &RunMoments<'_>,
+) -> Vec<OutcomeFact> {
     let nodes = FinalNodes::new(scenario, swarm);
     let mut facts = vec![
         nodes.role_fact(NodeRole::Manager, FactTopic::Managers, message::managers()),
@@ -69,13 +73,13 @@ fn node_facts(scenario: &Scenario, swarm: &Swarm, moments: &RunMoments<'_>) -> V
 
 /// The nodes at the end of a run, ordered by hostname.
 struct FinalNodes<'r> {
-    scenario: &'r Scenario,
+    scenario: &'r ParsedScenario,
     swarm: &'r Swarm,
     nodes: Vec<&'r Node>,
 }
 
 impl<'r> FinalNodes<'r> {
-    fn new(scenario: &'r Scenario, swarm: &'r Swarm) -> Self {
+    fn new(scenario: &'r ParsedScenario, swarm: &'r Swarm) -> Self {
         let mut nodes: Vec<&Node> = swarm.kernel.store.nodes().map(|it| &**it).collect();
         nodes.order_by(|a, b| natural(a.hostname(), b.hostname()));
         Self {

@@ -21,7 +21,7 @@ use crate::run::report::rules::StatedRule;
 use crate::run::report::timetable::Timetable;
 use crate::run::report::verdict::{Assumption, Verdict};
 use crate::run::scenario::FactTopic;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
 use crate::state::engine::bugs::EngineBug;
 use crate::state::message::{Message, answer};
@@ -117,7 +117,7 @@ impl VariantOutcome {
     /// experiment to set. [`Self::with_end_state`] adds the fates of tasks and nodes.
     pub(crate) fn of(
         name: &str,
-        scenario: &Scenario,
+        scenario: &ParsedScenario,
         simulation: &Simulation,
         outcome: &Outcome,
         verdict: &Verdict,
@@ -166,7 +166,7 @@ impl VariantOutcome {
     /// it keeps the facts of very many runs.
     pub(crate) fn with_end_state(
         mut self,
-        scenario: &Scenario,
+        scenario: &ParsedScenario,
         outcome: &Outcome,
         moments: &RunMoments<'_>,
         fates: Option<RunFates>,

@@ -17,7 +17,7 @@ use crate::run::report::finding::causes::ChainIndex;
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
 use crate::run::report::outcome::Outcome;
 use crate::run::report::traffic::{TrafficView, why_requests_failed};
-use crate::run::scenario::{FactTopic, Scenario};
+use crate::run::scenario::{FactTopic, ParsedScenario};
 use crate::run::simulation::{ExpectationOutcome, FailedLine, Simulation};
 use crate::shell::{Call, Line, Outside, UNKNOWN};
 use crate::state::message::{Message, compare, experiment as message, finding};
@@ -25,7 +25,7 @@ use crate::state::message::{Message, compare, experiment as message, finding};
 /// Collects the results of a finished run by which variants are compared, such as the downtime of
 /// each service.
 pub(super) struct FactSource<'r> {
-    scenario: &'r Scenario,
+    scenario: &'r ParsedScenario,
     pub(super) simulation: &'r Simulation,
     /// The findings that have not been turned into a fact yet.
     pub(super) unreported: FlatMap<(FindingKind, &'r str), &'r RatedFinding>,
@@ -37,7 +37,7 @@ pub(super) struct FactSource<'r> {
 
 /// Returns the facts of a finished run, ordered by topic.
 pub(super) fn collect(
-    scenario: &Scenario,
+    scenario: &ParsedScenario,
     simulation: &Simulation,
     outcome: &Outcome,
 ) -> Vec<OutcomeFact> {
@@ -297,7 +297,7 @@ fn requests_fact(subject: &str, title: Message, clients: &[TrafficView]) -> Outc
 
 /// Whether a line has a command or a flag that docker does not know. A saved session keeps such
 /// lines, but they say nothing about the swarm.
-fn is_mistyped(scenario: &Scenario, line: &str) -> bool {
+fn is_mistyped(scenario: &ParsedScenario, line: &str) -> bool {
     let mut has_unknown_call = false;
     let mut on_call = |call: &Call| {
         if call.program == Some(Outside::Docker)

@@ -128,7 +128,7 @@ impl Findings {
             .scenario_with_reboot(&self.reboots[reboot].reboot);
         let monitored = requirement.map(|index| &self.check.requirements[index]);
         scenario.description =
-            monitored.map(|it| format!("What this breaks: {}", it.requirement.title()));
+            monitored.map(|it| format!("What this breaks: {}", it.requirement.title()).into());
         scenario.expectations = Vec::from_iter(monitored.and_then(|it| it.expectation.clone()));
         scenario
     }

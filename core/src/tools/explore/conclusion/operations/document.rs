@@ -9,7 +9,7 @@ use crate::base::time::format_duration;
 use crate::run::report::certainty::grouped;
 use crate::run::report::document::{Document, ListItem, Rating, text};
 use crate::run::scenario::OperationKind;
-use crate::state::context::Ties;
+use crate::state::chance::Ties;
 use crate::state::message::listed;
 use crate::tools::explore::conclusion::counterexample::Counterexample;
 use crate::tools::explore::conclusion::failures::findings::ZONE_BOUND;
@@ -247,8 +247,10 @@ impl SequenceFindings {
         }
 
         let rule = match (self.ties, &self.seeds[..]) {
-            (Ties::Seeded, [first, .., last]) => format!("the seeds {first} to {last}"),
-            (Ties::Seeded, [seed]) => format!("the seed {seed}"),
+            (Ties::Seeded | Ties::Realistic, [first, .., last]) => {
+                format!("the seeds {first} to {last}")
+            }
+            (Ties::Seeded | Ties::Realistic, [seed]) => format!("the seed {seed}"),
             _ => "name, which a real one never does".to_owned(),
         };
         Some(format!("The scheduler's ties are broken by {rule}."))

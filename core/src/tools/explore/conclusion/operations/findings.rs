@@ -14,7 +14,7 @@ use crate::run::report::json::SCHEMA_VERSION;
 use crate::run::report::verdict::{AssumptionKind, Certainty, CertaintyKind, Verdict};
 use crate::run::scenario::{FaultKind, Operation, OperationKind};
 use crate::run::simulation::ToleranceDoubt;
-use crate::state::context::Ties;
+use crate::state::chance::Ties;
 use crate::state::message::check;
 use crate::state::message::finding::after_operations;
 use crate::tools::explore::conclusion::chains::{self, FindingOrigin};
