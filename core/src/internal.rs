@@ -157,9 +157,7 @@ pub mod explore {
     }
 
     pub mod check {
-        pub use crate::tools::explore::check::{
-            CaseResult, Check, CheckPlayer, RebootRule, Search,
-        };
+        pub use crate::tools::explore::check::{CaseResult, Check, CheckPlayer, Search};
     }
 
     pub mod check_batch {
@@ -184,7 +182,7 @@ pub mod explore {
     }
 
     pub mod fault {
-        pub use crate::tools::explore::fault::{FailureKind, Kind, TimedFault};
+        pub use crate::tools::explore::fault::{Kind, TimedFault};
     }
 
     pub mod findings {

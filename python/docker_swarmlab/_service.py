@@ -102,37 +102,25 @@ class ServicePlacement:
         """Whether a node meets the constraints of the service."""
         return node.name in self.matching_nodes
 
-    def tasks_per(self, per: str) -> dict[str, int]:
+    def checked_tasks_per(self, per: str) -> dict[str, int]:
         """Count the tasks in each group of nodes that has a task or an eligible node.
 
         `per` is `"node"`, `"node.hostname"`, `"node.id"`, `"node.role"`, a node label such as
         `"zone"`, or an engine label such as `"engine.labels.disk"`. The nodes without the label
-        are one group, named `""`. So a misspelled label gives one group; `checked_tasks_per`
-        refuses it.
+        are one group, named `""`. A label that no node has raises `NotFoundError`, unless the
+        strategy that drew the cluster could have given it to one.
         """
+        self._check_grouping(per)
         counts = {_native.node_group(per, node): 0 for node in self.eligible_nodes}
         for node in self.nodes():
             group = _native.node_group(per, node)
             counts[group] = counts.get(group, 0) + 1
         return dict(sorted(counts.items()))
 
-    def skew(self, per: str) -> int:
-        """How many more tasks the fullest group of `tasks_per` has than the emptiest."""
-        counts = self.tasks_per(per).values()
-        return max(counts, default=0) - min(counts, default=0)
-
-    def checked_tasks_per(self, per: str) -> dict[str, int]:
-        """Like `tasks_per`, but raises `NotFoundError` for a label that no node has.
-
-        A drawn cluster may lack a label that its strategy could have given to a node.
-        """
-        self._check_grouping(per)
-        return self.tasks_per(per)
-
     def checked_skew(self, per: str) -> int:
-        """Like `skew`, but raises `NotFoundError` as `checked_tasks_per` does."""
-        self._check_grouping(per)
-        return self.skew(per)
+        """How many more tasks the fullest group of `checked_tasks_per` has than the emptiest."""
+        counts = self.checked_tasks_per(per).values()
+        return max(counts, default=0) - min(counts, default=0)
 
     def _check_grouping(self, per: str) -> None:
         # A pickle of version 0.5 has no `known_labels`.

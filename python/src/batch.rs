@@ -11,10 +11,10 @@ use pyo3::prelude::*;
 use serde_json::json;
 use swarmlab::records::{Journal, first_record, set_aside_superseded};
 use swarmlab_core::internal::explore::batch::{self, Batch as _, Cursor, Invalid, Shard};
-use swarmlab_core::internal::explore::check::{CaseResult, RebootRule, Search};
+use swarmlab_core::internal::explore::check::{CaseResult, Search};
 use swarmlab_core::internal::explore::check_batch::CaseBatch;
 use swarmlab_core::internal::explore::document::{Extent, document};
-use swarmlab_core::internal::explore::fault::{FailureKind, Kind};
+use swarmlab_core::internal::explore::fault::Kind;
 use swarmlab_core::internal::explore::findings;
 use swarmlab_core::internal::explore::sequences::{
     GoOn, SequenceBatch, SequenceResult, SequenceSearch,
@@ -68,8 +68,6 @@ enum Runs {
 #[derive(Clone)]
 struct CheckRequest {
     search: Search,
-    reboots: RebootRule,
-    random_runs: Option<usize>,
     /// The first record of the file to resume, which decides how random runs are stored.
     first_record: String,
 }
@@ -95,21 +93,10 @@ struct Wanted {
 }
 
 impl Wanted {
-    /// Returns how reboots count, which are only tried if `kinds` names them.
-    fn reboot_rule(&self) -> RebootRule {
-        if self.kinds.iter().flatten().any(|name| is_reboot(name)) {
-            RebootRule::Fail
-        } else {
-            RebootRule::Skip
-        }
-    }
-
-    fn into_search(self) -> PyResult<Search> {
+    /// Returns the search that goes on with the file that begins with `first_record`.
+    fn into_search(self, first_record: &str) -> PyResult<Search> {
         let kinds = match self.kinds {
-            Some(mut names) => {
-                names.retain(|name| !is_reboot(name));
-                fault_kinds(&names)?
-            }
+            Some(names) => fault_kinds(&names)?,
             None => Kind::DEFAULT.to_vec(),
         };
         Ok(Search {
@@ -120,6 +107,9 @@ impl Wanted {
             run_count_max: self.runs,
             seed_count: self.seeds.into(),
             only_expected: self.only_expected,
+            random_run_count: self.random_runs,
+            // The program reboots nodes by default, and its files can be read here.
+            warns_of_reboots: CaseBatch::has_reboots(first_record),
         })
     }
 }
@@ -226,9 +216,7 @@ impl Batch {
     #[staticmethod]
     fn check(py: Python<'_>, lab: Py<Lab>, search: Wanted, first_record: String) -> PyResult<Self> {
         let request = CheckRequest {
-            random_runs: search.random_runs,
-            reboots: search.reboot_rule(),
-            search: search.into_search()?,
+            search: search.into_search(&first_record)?,
             first_record,
         };
 
@@ -279,18 +267,9 @@ fn prepare_check(
     let Lab { name, input, .. } = lab;
 
     let mut batch = py
-        .detach(|| {
-            CaseBatch::begin(
-                input,
-                scenario,
-                (search, request.random_runs),
-                "",
-                lab.budget,
-            )
-        })
+        .detach(|| CaseBatch::begin(input, scenario, search, "", lab.budget))
         .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))?;
 
-    batch.set_reboots(request.reboots);
     batch.number_runs_like(&request.first_record);
     // The default stands for no `--runs`, so the check may take more runs to try every choice.
     if search.run_count_max == Search::default().run_count_max {
@@ -311,10 +290,6 @@ fn prepare_sequences(
         SequenceBatch::prepare(input, scenario, search, "", go_on)
     })?
     .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))
-}
-
-fn is_reboot(name: &str) -> bool {
-    FailureKind::named(name) == Some(FailureKind::Reboot)
 }
 
 fn fault_kinds(names: &[String]) -> PyResult<Vec<Kind>> {

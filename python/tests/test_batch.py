@@ -48,6 +48,13 @@ def test_python_and_the_program_resume_each_other(lab: Lab, program: Program) ->
         sweep(Lab.load("scenario.yaml"), vary, seeds=4, resume=path)
 
 
+def test_a_file_of_the_program_keeps_its_reboots(lab: Lab, program: Program) -> None:
+    records = program("check scenario.yaml --format jsonl")
+    Path("runs.jsonl").write_text(records)
+    assert check(lab, resume="runs.jsonl").data()["reboot_count"] > 0
+    assert Path("runs.jsonl").read_text() == records
+
+
 def test_findings_equal_those_of_the_program(lab: Lab, program: Program) -> None:
     findings = check(lab, resume="runs.jsonl")
     assert not findings
@@ -55,7 +62,8 @@ def test_findings_equal_those_of_the_program(lab: Lab, program: Program) -> None
     printed = json.loads(program(f"check scenario.yaml {without_reboot} --format json"))
     assert without_joint_test(findings.data()) == without_joint_test(printed)
     assert {it.kind for it in findings.verdict.findings} == {"expected", "quorum"}
-    assert Path("runs.jsonl").read_text() == program("check scenario.yaml --format jsonl")
+    records = program(f"check scenario.yaml {without_reboot} --format jsonl")
+    assert Path("runs.jsonl").read_text() == records
     assert "power worker1" in findings.to_polars()["cause"]
     assert not Lab(findings.scenario(findings.violations[0])).run(check=False)
     assert check(lab, Search(faults=0))

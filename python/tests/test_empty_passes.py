@@ -23,7 +23,6 @@ def test_nodes_are_grouped_by_each_attribute() -> None:
     assert web.checked_tasks_per("node.labels.zone") == {"": 1, "a": 2}
     assert web.checked_tasks_per("engine.labels.disk") == {"": 2, "ssd": 1}
     assert list(web.checked_tasks_per("node.id").values()) == [1, 1, 1]
-    assert web.skew("rack") == 0
     with pytest.raises(NotFoundError, match="no node has the label `rack`"):
         web.checked_skew("rack")
 
@@ -34,7 +33,8 @@ def test_a_drawn_cluster_may_lack_a_label_of_its_strategy(cluster: Machines) -> 
     lab = pickle.loads(pickle.dumps(Lab.cluster(**cluster).service(Service("web"))))
     [web] = lab.play().placement()
 
-    assert web.checked_skew("rack") == web.skew("rack")
+    racks = web.checked_tasks_per("rack").values()
+    assert web.checked_skew("rack") == max(racks, default=0) - min(racks, default=0)
     with pytest.raises(NotFoundError, match="did you mean `zone`"):
         web.checked_skew("zoen")
 

@@ -49,7 +49,8 @@ def test_a_service_is_its_command() -> None:
     (placed,) = OWN.service(web).play().placement()
     assert placed.spec == replace(web, image="nginx:latest")
     assert [node.labels for node in placed.nodes()] == [{"disk": "ssd"}] * 2
-    assert (placed.tasks_per("node"), placed.skew("disk")) == ({"w1": 1, "w2": 1}, 0)
+    assert placed.checked_tasks_per("node") == {"w1": 1, "w2": 1}
+    assert placed.checked_skew("disk") == 0
     (pending,) = placed.pending()
     assert "insufficient resources on 2 nodes" in str(pending.pending_reason)
 
@@ -99,7 +100,7 @@ def test_kinds_of_operations_alone_draw_some() -> None:
     lab = OWN.service(Service("own"))
     cases = placements_on(lab, min_services=0, max_services=0, operations=["scale-up"])
     (own,) = find(cases, lambda case: bool(case.operations), settings=FEW).play().placement()
-    assert own.tasks_per("node.hostname") == {"w1": 1, "w2": 1}
+    assert own.checked_tasks_per("node.hostname") == {"w1": 1, "w2": 1}
 
 
 @FEW
@@ -113,18 +114,21 @@ def over_zones(service: ServicePlacement) -> bool:
 
 
 def is_even(case: PlacementCase) -> bool:
-    return all(one.skew("zone") <= 1 for one in case.play().placement() if over_zones(one))
+    services = case.play().placement()
+    return all(one.checked_skew("zone") <= 1 for one in services if over_zones(one))
 
 
 def stays_even(case: PlacementCase) -> bool:
     pairs = zip(case.lab().play().placement(), case.play().placement(), strict=True)
     return all(
-        old.skew("zone") > 1 or new.skew("zone") <= 1 for old, new in pairs if over_zones(old)
+        old.checked_skew("zone") > 1 or new.checked_skew("zone") <= 1
+        for old, new in pairs
+        if over_zones(old)
     )
 
 
 def uses_each_zone(case: PlacementCase) -> bool:
-    zones = [one.tasks_per("zone") for one in case.play().placement() if over_zones(one)]
+    zones = [one.checked_tasks_per("zone") for one in case.play().placement() if over_zones(one)]
     return not any(0 in one.values() and max(one.values()) > 1 for one in zones if "" not in one)
 
 

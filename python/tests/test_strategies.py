@@ -283,7 +283,7 @@ def test_a_failed_assertion_gets_the_reason_for_the_placement() -> None:
     @SEARCH
     @given(stories_on(lab, 2))
     def stays_even(story: Story) -> None:
-        assert story.play().placement()[0].skew("node") == 0
+        assert story.play().placement()[0].checked_skew("node") == 0
 
     with pytest.raises(AssertionError) as error:
         stays_even()

@@ -3,7 +3,7 @@
 
 use swarmlab_core::internal::diagnostic::Diagnostics;
 use swarmlab_core::internal::explore::check::{
-    CaseResult, Check, CheckPlayer, RebootRule, Search as SearchOptions,
+    CaseResult, Check, CheckPlayer, Search as SearchOptions,
 };
 use swarmlab_core::internal::explore::findings::Findings;
 use swarmlab_core::internal::explore::summary::{CauseView, Sheet};
@@ -63,12 +63,15 @@ impl Search {
     }
 
     fn prepare(input: CheckedInput, options: SearchOptions) -> Result<Self, Diagnostics> {
-        let mut check = Check::prepare(
+        let options = SearchOptions {
+            warns_of_reboots: true,
+            ..options
+        };
+        let check = Check::prepare(
             input.scenario(),
             &RunOptions::default(),
             &input.narrowed(options),
         )?;
-        check.set_reboots(RebootRule::Warn);
         Ok(Self {
             input,
             run_count: check.cases().len(),

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::builder::{ArgPredicate, PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
-use swarmlab_core::internal::explore::fault::FailureKind;
+use swarmlab_core::internal::explore::fault::Kind;
 
 use super::sections::OUTPUT;
 use super::{Overrides, Parts, ReportFile, ReportFormat, duration, report_file};
@@ -63,7 +63,7 @@ pub(crate) struct Check {
     /// Kinds of failures to inject; default: crash, zone, partition, kill-engine, freeze, kill, and
     /// reboot, which only warns unless it is named here
     #[arg(long, value_name = "KIND", value_delimiter = ',', value_parser = fault_kind(), help_heading = SEARCH)]
-    pub(crate) kind: Vec<FailureKind>,
+    pub(crate) kind: Vec<Kind>,
     /// How long each failure lasts
     #[arg(long, value_name = "TIME", default_value = "1m", value_parser = duration, help_heading = SEARCH)]
     pub(crate) lasting: u64,
@@ -133,13 +133,13 @@ fn format() -> impl TypedValueParser<Value = CheckFormat> {
     })
 }
 
-fn fault_kind() -> impl TypedValueParser<Value = FailureKind> {
-    let value = |kind: FailureKind| {
+fn fault_kind() -> impl TypedValueParser<Value = Kind> {
+    let value = |kind: Kind| {
         let words = kind.words();
         PossibleValue::new(words[0])
             .aliases(words[1..].iter().copied())
             .help(kind.help())
     };
-    PossibleValuesParser::new(FailureKind::all().map(value))
-        .map(|word| FailureKind::named(&word).expect("a possible value"))
+    PossibleValuesParser::new(Kind::ALL.iter().copied().map(value))
+        .map(|word| Kind::named(&word).expect("a possible value"))
 }

@@ -4,7 +4,7 @@ use anyhow::Context as _;
 use serde::Deserialize;
 use swarmlab_core::internal::context::RecordKind;
 use swarmlab_core::internal::time::{MINUTE, SECOND};
-use swarmlab_core::scenario::{Action, ParsedScenario};
+use swarmlab_core::scenario::{Action, ParsedScenario, RegistrySelector};
 use swarmlab_core::simulation::{RunOptions, Simulation};
 
 use super::known::{
@@ -62,10 +62,8 @@ impl RegistryEvent {
             Self::Push(image) => Action::Push {
                 image: image.clone(),
             },
-            // `Action` has no variant for this event, and takes it as a line.
-            Self::StopRegistry(host) => Action::Run {
-                on: String::new(),
-                line: format!("stop-registry {host}"),
+            Self::StopRegistry(host) => Action::StopRegistry {
+                registries: RegistrySelector::Host(host.clone()),
             },
         }
     }

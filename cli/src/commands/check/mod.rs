@@ -5,13 +5,13 @@ mod live;
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use swarmlab_core::internal::explore::check::{RebootRule, Search};
+use swarmlab_core::internal::explore::check::Search;
 use swarmlab_core::internal::explore::check_batch::CaseBatch;
 use swarmlab_core::internal::explore::conclusion::{
     ListedSearch, RemedyJob, ReportRequest, ReviewedInput, SearchReport, conclude,
 };
 use swarmlab_core::internal::explore::document::Extent;
-use swarmlab_core::internal::explore::fault::{FailureKind, Kind};
+use swarmlab_core::internal::explore::fault::Kind;
 use swarmlab_core::internal::explore::sequences::{SequenceBatch, SequenceSearch};
 use swarmlab_core::internal::mask::Audience;
 use swarmlab_core::internal::project::{StackProject, StackReview};
@@ -127,12 +127,6 @@ fn check_arguments(arguments: &args::Check, gate: &Gate<'_>) -> io::Result<()> {
             "with --depth, --kind chooses among the failures of --faults: add --faults 1",
         ));
     }
-    if arguments.depth.is_some() && arguments.kind.contains(&FailureKind::Reboot) {
-        return Err(io::Error::other(
-            "--depth has no reboots: leave it out, or use `--kind stop-engine`, which also stops \
-             the containers in order",
-        ));
-    }
     batch::check_snapshot(parts, &arguments.inputs.engine)
 }
 
@@ -175,23 +169,8 @@ fn writes_files(arguments: &args::Check) -> bool {
     !arguments.report.is_empty() || arguments.keep.is_some()
 }
 
-/// Returns the faults that `--kind` names, which are all its failures except the reboot.
-fn named_faults(arguments: &args::Check) -> Vec<Kind> {
-    arguments.kind.iter().filter_map(|it| it.fault()).collect()
-}
-
-fn reboot_rule(arguments: &args::Check) -> RebootRule {
-    if arguments.kind.is_empty() {
-        RebootRule::Warn
-    } else if arguments.kind.contains(&FailureKind::Reboot) {
-        RebootRule::Fail
-    } else {
-        RebootRule::Skip
-    }
-}
-
 fn failure_search(arguments: &args::Check, subject: &Subject) -> Search {
-    let mut kinds = named_faults(arguments);
+    let mut kinds = arguments.kind.clone();
     if arguments.kind.is_empty() {
         kinds = Kind::DEFAULT.to_vec();
         let project = subject.project.as_ref();
@@ -214,6 +193,8 @@ fn failure_search(arguments: &args::Check, subject: &Subject) -> Search {
         run_count_max: arguments.runs.unwrap_or(FAILURE_RUN_COUNT) as usize,
         seed_count: arguments.seeds.into(),
         only_expected: arguments.only_expected,
+        random_run_count: arguments.random_runs.map(|count| count as usize),
+        warns_of_reboots: arguments.kind.is_empty(),
     }
 }
 
@@ -232,7 +213,7 @@ fn sequence_search(arguments: &args::Check, subject: &Subject, depth: u8) -> Seq
     search.seed_count = arguments.seeds.into();
     search.only_expected = arguments.only_expected;
     search.fault_count_max = arguments.faults.into();
-    search.kinds = named_faults(arguments);
+    search.kinds.clone_from(&arguments.kind);
     search.budget = arguments.limits.budget();
     search.tries_remedies = !arguments.detail.no_remedies && !arguments.quiet;
     search
@@ -331,12 +312,11 @@ impl CheckReport<'_> {
     fn search_failures(&self) -> io::Result<ExitCode> {
         let arguments = self.arguments;
         let search = failure_search(arguments, self.subject);
-        let random_run_count = arguments.random_runs.map(|count| count as usize);
 
         let begun = CaseBatch::begin(
             &self.subject.input,
             &self.subject.scenario,
-            (&search, random_run_count),
+            &search,
             &first_resumed_record(arguments),
             arguments.limits.budget(),
         );
@@ -347,7 +327,6 @@ impl CheckReport<'_> {
                 return Ok(ExitCode::Input);
             }
         };
-        batch.set_reboots(reboot_rule(arguments));
         // Without a limit from the user, the search may take more runs if that covers every choice.
         if arguments.runs.is_none() {
             batch.allow_proof();

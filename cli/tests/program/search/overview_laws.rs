@@ -4,7 +4,7 @@
 use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::Value;
-use swarmlab_core::internal::explore::check::{Check, CheckPlayer, RebootRule, Search};
+use swarmlab_core::internal::explore::check::{Check, CheckPlayer, Search};
 use swarmlab_core::internal::explore::findings::{Findings, ServiceCell, ServiceHarm};
 use swarmlab_core::internal::project::CheckedInput;
 use swarmlab_core::simulation::RunOptions;
@@ -18,11 +18,10 @@ fn check(stack: &str) -> Findings {
     let input = CheckedInput::of_stack("s", &files).expect("docker takes the stack");
     let search = input.narrowed(Search {
         run_count_max: 60,
+        warns_of_reboots: true,
         ..Search::default()
     });
-    let mut check =
-        Check::prepare(input.scenario(), &RunOptions::default(), &search).expect("a check");
-    check.set_reboots(RebootRule::Warn);
+    let check = Check::prepare(input.scenario(), &RunOptions::default(), &search).expect("a check");
 
     let mut player = CheckPlayer::default();
     let cases = check.cases().iter();

@@ -9,6 +9,20 @@ use crate::stack_files::projects::Project;
 const ON_FAILURE: &str =
     "web: {image: a, deploy: {mode: global, restart_policy: {condition: on-failure}}}";
 const SINGLE: &str = "web: {image: a, build: ., deploy: {restart_policy: {condition: on-failure}}}";
+/// The default kinds on a generated cluster, without the reboot.
+const FAULTS: &str = " --kind crash,partition,kill-engine,freeze,kill";
+const RECORDED: &str = "check s.yml --runs 20 --format jsonl";
+
+fn records(text: &str) -> Vec<Value> {
+    let lines = text.lines().filter(|line| line.starts_with('{'));
+    lines
+        .map(|line| serde_json::from_str(line).expect("a record"))
+        .collect()
+}
+
+fn is_reboot(record: &Value) -> bool {
+    record["faults"][0]["kind"] == "reboot"
+}
 
 fn findings(project: &Project, options: &str) -> Vec<Value> {
     let report = project.json(&format!("check s.yml --runs 60 --no-remedies{options}"));
@@ -46,9 +60,7 @@ fn a_reboot_fails_no_gate_unless_it_is_named() {
 }
 
 #[test]
-fn the_reboots_leave_the_other_findings_and_the_records_as_they_are() {
-    const FAULTS: &str = " --kind crash,partition,kill-engine,freeze,kill";
-
+fn the_reboots_leave_the_other_findings_and_records_as_they_are() {
     for services in [SINGLE, ON_FAILURE] {
         let project = stack(services);
         let rating =
@@ -61,10 +73,47 @@ fn the_reboots_leave_the_other_findings_and_the_records_as_they_are() {
             "{with:?}"
         );
 
-        let records =
-            |options: &str| project.run(&format!("check s.yml --runs 20 --format jsonl{options}"));
-        assert_eq!(records(""), records(FAULTS));
+        let without = records(&project.run(&format!("{RECORDED}{FAULTS}")).0);
+        let mut with = records(&project.run(RECORDED).0);
+        let reboots = with.split_off(without.len());
+        assert!(!reboots.is_empty() && reboots.iter().all(is_reboot));
+
+        for record in &mut with {
+            let keys = record.as_object_mut().expect("an object");
+            keys["run_count"] = keys.remove("base_run_count").expect("a count");
+        }
+        assert_eq!(with, without);
     }
+}
+
+#[test]
+fn a_record_and_its_shard_fail_only_if_the_reboot_is_named() {
+    let project = stack(ON_FAILURE);
+    for (options, key, code) in [("", "warned", 0), (" --kind reboot", "broken", 1)] {
+        let (text, exit_code) = project.run(&format!("{RECORDED} --shard 1/1{options}"));
+        let has_violation = |record: &Value| is_reboot(record) && record[key][0].is_object();
+        assert!(records(&text).iter().any(has_violation), "{text}");
+        assert_eq!(exit_code, Some(code), "{text}");
+    }
+}
+
+#[test]
+fn a_file_without_reboots_is_resumed_and_merged() {
+    let project = stack(SINGLE);
+    let stored = || std::fs::read_to_string(project.0.path().join("runs.jsonl")).expect("a file");
+    project.run(&format!("{RECORDED}{FAULTS} --resume runs.jsonl"));
+    let before = stored();
+
+    let report = project.words("check s.yml --runs 20 --no-remedies --resume runs.jsonl");
+    assert!(report.contains("after a reboot"), "{report}");
+    let after = stored();
+    let added = after.strip_prefix(&before).expect("the stored runs");
+    assert!(records(added).iter().all(is_reboot), "{added}");
+    assert_eq!(project.run("merge runs.jsonl"), (after.clone(), Some(0)));
+
+    // A check with fewer kinds must not take the reboots for the work of another version.
+    let (_, code) = project.run(&format!("{RECORDED}{FAULTS} --resume runs.jsonl"));
+    assert_eq!((code, stored()), (Some(2), after));
 }
 
 #[test]
@@ -74,11 +123,36 @@ fn the_kept_file_of_a_reboot_fails_under_run() {
     let (report, code) = project.run("run -q kept/s-web-runs-again-in-the-end.yaml");
     assert_eq!(code, Some(1), "{report}");
     assert!(report.contains("on-failure"), "{report}");
+
+    let run = project.json("run kept/s-web-runs-again-in-the-end.yaml");
+    let unfollowed = &run["verdict"]["unfollowed"];
+    assert!(unfollowed[0].is_null(), "{unfollowed}");
 }
 
 #[test]
-fn a_search_for_sequences_refuses_reboots() {
-    let (error, code) = stack(SINGLE).run("check s.yml --depth 1 --faults 1 --kind reboot");
-    assert_eq!(code, Some(2));
-    assert!(error.contains("--kind stop-engine"), "{error}");
+fn a_kept_reboot_has_no_choice_that_its_run_ignores() {
+    let scenario = "cluster: {managers: [{name: m, availability: drain}], workers: 1}
+steps: [{run: docker service create -d --name web nginx}]";
+    let project = Project::of(&[("s.yaml", scenario)]);
+    project.run("check s.yaml --kind reboot --runs 10 --no-remedies --keep kept");
+
+    let file = "kept/web-is-served-at-every-moment.yaml";
+    let kept = std::fs::read_to_string(project.0.path().join(file)).expect("a kept file");
+    assert!(kept.contains("reboot: worker1"), "{kept}");
+    assert!(!kept.contains("choices"), "{kept}");
+    assert_eq!(project.run(&format!("run -q {file}")).1, Some(1));
+}
+
+#[test]
+fn a_search_for_sequences_tries_reboots() {
+    let scenario = "cluster: {managers: [{name: m, availability: drain}], workers: 1}
+steps: [{run: docker service create -d --name web nginx}]
+operations: {only: [grow web]}";
+    let project = Project::of(&[("s.yaml", scenario)]);
+    let line = "check s.yaml --depth 1 --runs 40 --no-remedies --all";
+    assert_eq!(project.run(line).1, Some(0));
+
+    let (report, code) = project.run(&format!("{line} --faults 1 --kind reboot"));
+    assert_eq!(code, Some(1), "{report}");
+    assert!(report.contains("worker1 reboots"), "{report}");
 }

@@ -7,7 +7,7 @@ use crate::base::time::{SECOND, SimTime};
 use crate::base::units::Duration;
 use crate::run::cause::command_name::shortened;
 use crate::run::scenario::{
-    Action, NodeTerm, NodeTermKind, ParsedScenario, PlayedAction, RegistryAction, SHUTDOWN_NS, Step,
+    Action, NodeTerm, NodeTermKind, ParsedScenario, REBOOT, SHUTDOWN_NS, Step,
 };
 use crate::state::engine::RegistrySelector;
 use crate::state::message::{
@@ -25,7 +25,8 @@ pub(crate) fn sets_up(step: &Step, created: &[SimTime]) -> bool {
         .iter()
         .any(|it| (step.at..step.at + SECOND).contains(it));
     let is_early = !created.is_empty() && created.iter().all(|it| step.at <= *it);
-    step.action.command().is_some() && (creates || is_early)
+    let is_command = step.action.command().is_some() || step.action.manager_line().is_some();
+    is_command && (creates || is_early)
 }
 
 /// Returns the nodes that the words of a step name: `worker1 and the leader`, `all managers`.
@@ -147,10 +148,6 @@ fn first_event_length(actions: &mut dyn Iterator<Item = (SimTime, &Action)>) -> 
 fn describe(scenario: &ParsedScenario, actions: &[&Action], length_max: usize) -> Message {
     let mask = &scenario.mask;
     let last = actions[actions.len() - 1];
-    if let PlayedAction::RegistryAction(event) = PlayedAction::from(last) {
-        return describe_registry_event(&event).masked(mask);
-    }
-
     let mut node_selectors: Vec<String> = actions.iter().flat_map(|it| it.node_words()).collect();
     node_selectors.dedup();
     let nodes = named_nodes(scenario, &node_selectors);
@@ -181,28 +178,23 @@ fn describe(scenario: &ParsedScenario, actions: &[&Action], length_max: usize) -
             message::calls(service, &listed(upstreams)).masked(mask)
         }
         Action::Interrupt { .. } => message::interrupted(nodes.who),
-        Action::Run { line, .. } if line == "reboot" => nodes.with(message::reboot),
+        Action::Drain { .. } => nodes.with(message::drained),
+        Action::Activate { .. } => nodes.with(message::activated),
+        Action::StopRegistry { registries } => match registries {
+            RegistrySelector::All => message::registries_away(),
+            RegistrySelector::Host(host) => message::registry_away(host).masked(mask),
+        },
+        Action::StartRegistry { registries } => match registries {
+            RegistrySelector::All => message::registries_back(),
+            RegistrySelector::Host(host) => message::registry_back(host).masked(mask),
+        },
+        Action::Reboot { .. } => nodes.with(message::reboot),
+        Action::Run { line, .. } if line == REBOOT => nodes.with(message::reboot),
         // A command names its node only if that is not the first one of the scenario.
         Action::Run { on, line } if scenario.nodes.first().is_some_and(|it| it.name != *on) => {
             message::run_on(nodes.who, nodes.count, command(scenario, line, length_max))
         }
         Action::Run { line, .. } => message::runs(command(scenario, line, length_max)),
-    }
-}
-
-fn describe_registry_event(event: &RegistryAction) -> Message {
-    use RegistryAction::{Start, Stop};
-    use RegistrySelector::{All, Host};
-
-    match event {
-        Stop { registries: All } => message::registries_away(),
-        Start { registries: All } => message::registries_back(),
-        Stop {
-            registries: Host(host),
-        } => message::registry_away(host),
-        Start {
-            registries: Host(host),
-        } => message::registry_back(host),
     }
 }
 

@@ -42,9 +42,10 @@ use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 
+pub use crate::state::engine::RegistrySelector;
 pub(crate) use action::{
-    ACTIVATE, DRAIN, EngineControl, LEADER, NODE_OF, NodeTerm, NodeTermKind, Operand, PlayedAction,
-    RegistryAction, SHUTDOWN_NS, SshCall, Verb, addressed, has_label, host_of, role_hint,
+    ACTIVATE, DRAIN, EngineControl, LEADER, NODE_OF, NodeTerm, NodeTermKind, Operand, REBOOT,
+    SHUTDOWN_NS, SshCall, Verb, addressed, has_label, host_of, names_nodes_to_reboot, role_hint,
 };
 pub use action::{Action, FaultKind, FaultTarget};
 pub(crate) use cluster::{CapacityKey, MachinesFile};

@@ -14,6 +14,8 @@ use crate::base::yaml::NodeRef;
 
 /// The word between the parts of an overlap.
 const PART_SEPARATOR: &str = " and ";
+const OVERLAP_USAGE: &str =
+    "expected outages or maintenances, as in `overlap outage w1 and maintain w2`";
 
 /// What an operation does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -92,8 +94,10 @@ impl OperationKind {
 pub struct Operation {
     /// What is done.
     pub kind: OperationKind,
-    /// The node, the label of a zone, the service, the command, or the operations that overlap.
+    /// The node, the label of a zone, the service or the command. An overlap has none.
     pub subject: String,
+    /// The operations of an overlap, in the order in which they end.
+    overlapping: Vec<Self>,
 }
 
 impl Operation {
@@ -110,6 +114,7 @@ impl Operation {
         Self {
             kind,
             subject: subject.to_owned(),
+            overlapping: Vec::new(),
         }
     }
 
@@ -165,28 +170,41 @@ impl Operation {
 
     /// See [`OperationKind::Overlap`]. The parts end in their order.
     pub fn overlap(parts: impl IntoIterator<Item = Self>) -> Self {
-        let parts: Vec<String> = parts.into_iter().map(String::from).collect();
-        Self::new(OperationKind::Overlap, &parts.join(PART_SEPARATOR))
-    }
-
-    /// Reads the subject of an overlap.
-    pub(crate) fn parse_parts(subject: &str) -> Result<Vec<Self>, String> {
-        let parts: Result<Vec<Self>, _> = subject.split(PART_SEPARATOR).map(str::parse).collect();
-        match parts {
-            Ok(parts) if parts.len() > 1 && parts.iter().all(Self::can_overlap) => Ok(parts),
-            _ => Err(
-                "expected outages or maintenances, as in `overlap outage w1 and maintain w2`"
-                    .to_owned(),
-            ),
+        Self {
+            overlapping: parts.into_iter().collect(),
+            ..Self::new(OperationKind::Overlap, "")
         }
     }
 
     /// Returns the parts of an overlap, or else just this operation.
-    pub(crate) fn parts(&self) -> Vec<Self> {
+    pub fn parts(&self) -> &[Self] {
         match self.kind {
-            OperationKind::Overlap => Self::parse_parts(&self.subject).unwrap_or_default(),
-            _ => vec![self.clone()],
+            OperationKind::Overlap => &self.overlapping,
+            _ => std::slice::from_ref(self),
         }
+    }
+
+    /// Checks that an overlap has several parts, each of a kind that can overlap.
+    pub(crate) fn check_overlap(&self) -> Result<(), String> {
+        if self.overlapping.len() > 1 && self.overlapping.iter().all(Self::can_overlap) {
+            Ok(())
+        } else {
+            Err(OVERLAP_USAGE.to_owned())
+        }
+    }
+
+    /// Returns what follows the kind in the text of this operation: its subject, or its parts.
+    pub(crate) fn operand_text(&self) -> String {
+        if self.overlapping.is_empty() {
+            return self.subject.clone();
+        }
+        let parts: Vec<String> = self.overlapping.iter().map(ToString::to_string).collect();
+        parts.join(PART_SEPARATOR)
+    }
+
+    /// Whether this operation names only a kind, and so stands for all operations of that kind.
+    const fn is_whole_kind(&self) -> bool {
+        self.subject.is_empty() && self.overlapping.is_empty()
     }
 
     /// Whether this operation can be a part of an overlap.
@@ -239,7 +257,7 @@ impl Operation {
 
     /// Whether this operation selects another one. Without a subject, it selects all of its kind.
     pub(crate) fn selects(&self, other: &Self) -> bool {
-        self == other || (self.kind == other.kind && self.subject.is_empty())
+        self == other || (self.kind == other.kind && self.is_whole_kind())
     }
 }
 
@@ -253,13 +271,28 @@ impl FromStr for Operation {
             let words = quoted_list(OperationKind::ALL.map(OperationKind::as_str));
             return Err(format!("there is no operation `{word}`: expected {words}"));
         };
-        Ok(Self::new(kind, subject.trim()))
+
+        let subject = subject.trim();
+        if kind != OperationKind::Overlap || subject.is_empty() {
+            return Ok(Self::new(kind, subject));
+        }
+
+        // A part that is an overlap itself is refused here, so that a text cannot nest them deeply.
+        let read_part = |part: &str| {
+            let (word, subject) = part.trim().split_once(' ')?;
+            let kind = OperationKind::from_word(word).filter(|&it| it != OperationKind::Overlap)?;
+            Some(Self::new(kind, subject.trim()))
+        };
+        let parts: Option<Vec<Self>> = subject.split(PART_SEPARATOR).map(read_part).collect();
+        parts
+            .map(Self::overlap)
+            .ok_or_else(|| format!("{text}: {OVERLAP_USAGE}"))
     }
 }
 
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(format!("{} {}", self.kind.as_str(), self.subject).trim_end())
+        f.write_str(format!("{} {}", self.kind.as_str(), self.operand_text()).trim_end())
     }
 }
 
@@ -427,8 +460,7 @@ impl OperationFilter {
 
     /// Whether `only` asks for all operations of a kind.
     pub(crate) fn names_kind(&self, kind: OperationKind) -> bool {
-        self.named()
-            .any(|it| it.kind == kind && it.subject.is_empty())
+        self.named().any(|it| it.kind == kind && it.is_whole_kind())
     }
 
     /// Whether the scenario may leave out some of the usual operations.
@@ -472,7 +504,7 @@ impl OperationFilter {
         // The file may name operations that are not among the usual ones.
         let mut errors = Diagnostics::new();
         for FilterEntry { operation, span } in self.entries() {
-            if operation.subject.is_empty() {
+            if operation.is_whole_kind() {
                 continue;
             }
             if let Err(why) = check(operation) {
@@ -495,7 +527,8 @@ impl OperationFilter {
 
     /// The nodes, labels and services that it names.
     pub(crate) fn subjects(&self) -> impl Iterator<Item = &str> {
-        self.entries().map(|entry| entry.operation.subject.as_str())
+        let parts = self.entries().flat_map(|entry| entry.operation.parts());
+        parts.map(|part| part.subject.as_str())
     }
 
     /// The commands that it may add.

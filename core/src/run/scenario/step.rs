@@ -270,8 +270,13 @@ fn action_from_entry(
             names.check_nodes(on, tree.value_span("on"), checker);
         }
         let on = file.on.as_ref().unwrap_or(&names.first_manager).clone();
-        let line = value.to_owned();
-        return Some(Action::Run { on, line });
+        let action = Action::of_line(on, value.to_owned());
+        if action.verb().is_some() {
+            for word in action.node_words() {
+                names.check_nodes(&word, span, checker);
+            }
+        }
+        return Some(action);
     };
 
     check_no_command_keys(file, key, tree, checker);

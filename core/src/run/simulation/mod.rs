@@ -628,7 +628,7 @@ impl Simulation {
     /// Runs a command or injects a fault now. Drops any future that was already computed.
     pub fn act(&mut self, action: Action) {
         self.history.apply(match action {
-            Action::Run { on, line } if action.command().is_some() => Input::Type {
+            Action::Run { on, line } => Input::Type {
                 on,
                 line: Line::new(line),
             },

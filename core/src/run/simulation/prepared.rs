@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 use super::setup;
 use crate::docker::call::ParsedCall;
 use crate::docker::cli::ClientRelease;
-use crate::run::scenario::{Action, ParsedScenario, PlayedAction, Step};
+use crate::run::scenario::{ParsedScenario, Step};
 use crate::shell::{self, Line};
 use crate::state::model::Node;
 
@@ -29,11 +29,10 @@ impl Prepared {
     }
 }
 
-/// A step with its action and its command already parsed.
+/// A step with its command already parsed.
 #[derive(Clone, Debug)]
 pub(super) struct StagedStep {
     pub(super) step: Step,
-    pub(super) action: PlayedAction,
     pub(super) line: Option<Line>,
     /// The first program that any run of this step called, with the docker client of its machine.
     first_call: OnceLock<(ClientRelease, ParsedCall)>,
@@ -41,14 +40,9 @@ pub(super) struct StagedStep {
 
 impl From<Step> for StagedStep {
     fn from(step: Step) -> Self {
-        let action = PlayedAction::from(&step.action);
-        let line = match &action {
-            PlayedAction::Action(Action::Run { line, .. }) => Some(line.as_str().into()),
-            _ => None,
-        };
+        let line = step.action.command().map(|(_, line)| line.into());
         Self {
             step,
-            action,
             line,
             first_call: OnceLock::new(),
         }

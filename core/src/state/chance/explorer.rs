@@ -66,6 +66,9 @@ pub(crate) struct Explorer {
     /// Whether a failure may still be injected, which tells a node with a task that stops from one
     /// without.
     pub(crate) awaits_fault: bool,
+    /// Whether a stopping engine first leaves its containers behind, and removes them only in a
+    /// later draw.
+    pub(crate) leaves_containers_first: bool,
     pub(crate) pace: Pace,
 }
 
@@ -153,6 +156,7 @@ impl Explorer {
             scaled: None,
             is_last: false,
             awaits_fault: false,
+            leaves_containers_first: false,
             pace: Pace::default(),
         }
     }

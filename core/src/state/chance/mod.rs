@@ -421,7 +421,10 @@ impl Chooser<'_> {
     /// then has to [settle](Self::settle_race) it.
     pub(crate) fn draw_upset(&mut self, race: &Race, lot: u32) -> bool {
         if let Some(explorer) = self.chance.explorer() {
-            return explorer.tape.decide(2) == 1;
+            let is_upset_first =
+                race.kind == ChoiceKind::EngineStop && explorer.leaves_containers_first;
+            let is_first = explorer.tape.decide(2) == 0;
+            return is_first == is_upset_first;
         }
 
         let [usual, rare] = race.outcomes;

@@ -13,8 +13,11 @@ const ALL: &str = "all";
 
 /// The registries that an event names.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum RegistrySelector {
+#[non_exhaustive]
+pub enum RegistrySelector {
+    /// Every registry.
     All,
+    /// The registry with this host, such as `docker.io`.
     Host(String),
 }
 

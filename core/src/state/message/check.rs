@@ -81,7 +81,7 @@ messages! {
     /// The health check of a task fails.
     unhealthy(subjects: AnyOf) = "{subjects} turns unhealthy";
     /// A node shuts down its engine, and starts again at once.
-    reboot(node: &str) = "{node} reboots";
+    reboots(subjects: AnyOf) = "{subjects} reboots";
     /// Several failures in one run.
     failures(first: Message, others: Message) = "{first}, {others}";
 

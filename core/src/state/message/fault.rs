@@ -114,6 +114,8 @@ messages! {
     joined_already(machine: &str) = "{machine} belongs to the swarm already";
     /// A machine cannot join without a leader.
     no_leader_to_join(machine: &str) = "{machine} finds no leader: it cannot join";
+    /// An event has no manager at which its command could be typed.
+    no_manager(#[quoted] line: &str) = "no manager is up to run `{line}`";
     /// A machine cannot join, because there is no swarm.
     no_swarm_to_join(machine: &str) = "there is no swarm that {machine} could join";
 

@@ -42,7 +42,10 @@ impl<P: Clone + fmt::Display> Merge<P> {
                 "this run is from another batch than {first_place}: {WHAT_DIFFERS}"
             ));
         }
-        if run_count != first.run_count {
+        // A file that was resumed may have records from before runs were appended to its batch.
+        if first.fits(run_count, origin.base_run_count()) {
+            first.take_counts_of(&origin);
+        } else if !origin.fits(first.run_count, first.base_run_count()) {
             return Err(format!(
                 "this batch has {run_count} runs, but that of {first_place} has {}: write all \
                  shards with the same version of swarmlab",

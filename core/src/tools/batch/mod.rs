@@ -10,7 +10,7 @@ mod shard;
 
 pub use merge::Merge;
 pub use record::{Cursor, Header};
-pub(crate) use record::{from_line, is_of_other_list, to_line};
+pub(crate) use record::{RunOrigin, from_line, is_of_other_list, to_line};
 pub use shard::Shard;
 
 use crate::base::collections::BTreeMap;
@@ -62,6 +62,12 @@ pub trait Batch: Sync {
 
     /// The number of runs.
     fn run_count(&self) -> usize;
+
+    /// The number of runs without those that an option appends. A file that was written without
+    /// these has the same first runs, so it can be resumed.
+    fn base_run_count(&self) -> usize {
+        self.run_count()
+    }
 
     /// Simulates a run, and appends its record to `records` if that is given. `number` must be
     /// below [`Self::run_count`].

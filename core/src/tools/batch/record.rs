@@ -49,16 +49,37 @@ impl Header {
 /// The keys of a record that identify its batch and its run.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(expecting = "an object")]
-pub(super) struct RunOrigin {
+pub(crate) struct RunOrigin {
     pub(super) batch: String,
     job: Option<String>,
     pub(super) run: usize,
-    pub(super) run_count: usize,
+    pub(crate) run_count: usize,
+    base_run_count: Option<usize>,
 }
 
 impl RunOrigin {
     pub(super) fn job(&self) -> &str {
         self.job.as_deref().unwrap_or(&self.batch)
+    }
+
+    /// See [`Batch::base_run_count`].
+    pub(crate) fn base_run_count(&self) -> usize {
+        self.base_run_count.unwrap_or(self.run_count)
+    }
+
+    /// Whether the record's batch has all runs of a batch with these counts, or its base runs.
+    pub(super) fn fits(&self, run_count: usize, base_run_count: usize) -> bool {
+        self.base_run_count() == base_run_count
+            && (self.run_count == run_count || self.run_count == base_run_count)
+    }
+
+    pub(super) const fn take_counts_of(&mut self, other: &Self) {
+        self.run_count = other.run_count;
+        self.base_run_count = other.base_run_count;
+    }
+
+    fn fits_batch(&self, batch: &impl Batch) -> bool {
+        self.fits(batch.run_count(), batch.base_run_count())
     }
 }
 
@@ -72,8 +93,11 @@ pub(crate) fn is_of_other_list(batch: &impl Batch, record: &str) -> bool {
         return false;
     }
 
-    origin.run_count != batch.run_count()
-        || (origin.batch != batch.id() && batch.read(record).is_err())
+    if origin.batch == batch.id() {
+        // If only the appended runs differ, that is due to an option and not to the version.
+        return origin.base_run_count() != batch.base_run_count();
+    }
+    !origin.fits_batch(batch) || batch.read(record).is_err()
 }
 
 /// A value as a line of JSON. It is safe for terminals, so files and standard output get the same
@@ -226,11 +250,15 @@ impl Cursor {
             return Err(format!("this run is from another batch: {WHAT_DIFFERS}"));
         }
         if has_other_batch_id
-            && (versions == AcceptedVersions::Current || origin.run_count != batch.run_count())
+            && (versions == AcceptedVersions::Current || !origin.fits_batch(batch))
         {
             return Err(
                 "this run is from another batch: the version of swarmlab differs".to_owned(),
             );
+        }
+
+        if origin.base_run_count.is_some() && !origin.fits_batch(batch) {
+            return Err(format!("this run is from another batch: {WHAT_DIFFERS}"));
         }
 
         self.require_next_run(origin.run, batch.run_count())?;

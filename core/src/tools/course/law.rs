@@ -293,7 +293,11 @@ fn faults(start: &Console, grader: &LessonGrader<'_>) -> Vec<String> {
         };
         for target in targets.into_iter().take(TARGET_COUNT_MAX) {
             let action = verb.action(vec![target.clone()]);
-            if action.is_ok_and(|it| grader.uncounted_verb(&it).is_some()) {
+            // The shell runs a drain as a command, which is no failure.
+            let is_uncounted = action.is_ok_and(|it| {
+                it.manager_line().is_none() && grader.uncounted_verb(&it).is_some()
+            });
+            if is_uncounted {
                 lines.push(format!("{} {target}", verb.word()));
             }
         }

@@ -157,6 +157,10 @@ pub(super) fn timed_clauses(scenario: &ParsedScenario, steps: &[&Step]) -> Optio
     for moment in moments {
         let time = format_duration(moment[0].at.0);
         clauses.push(format!("{} at {time}", clause(scenario, moment, previous)));
+        // The change `reboot=w1` takes a minute, so say that this reboot takes no time.
+        if let Action::Reboot { .. } = &moment[0].action {
+            clauses.push(format!("{} at once", back(scenario, &moment[0].action)));
+        }
         previous = moment;
     }
     joined(clauses)
@@ -174,12 +178,17 @@ fn clause(scenario: &ParsedScenario, moment: &[&Step], previous: &[&Step]) -> St
             .all(|step| step.action.node_words() == words);
 
     match actions[..] {
-        [Action::Recover { .. }] if follows_its_crash => {
-            match named_nodes(scenario, &words).count {
-                1 => "is back".to_owned(),
-                _ => "are back".to_owned(),
-            }
+        [recovery @ Action::Recover { .. }] if follows_its_crash => {
+            back(scenario, recovery).to_owned()
         }
         _ => whole_event(scenario, &actions).to_string(),
+    }
+}
+
+/// Says that the nodes of an action are back, without naming them.
+fn back(scenario: &ParsedScenario, action: &Action) -> &'static str {
+    match named_nodes(scenario, &action.node_words()).count {
+        1 => "is back",
+        _ => "are back",
     }
 }

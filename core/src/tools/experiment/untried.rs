@@ -8,7 +8,7 @@ use crate::base::ids::ServiceId;
 use crate::base::units::Duration;
 use crate::run::availability::uptime;
 use crate::run::moments::{MomentEvent, MomentId, RunMoments, ServiceTransition};
-use crate::run::scenario::{Action, PlayedAction, RegistryAction};
+use crate::run::scenario::Action;
 use crate::run::simulation::Simulation;
 use crate::run::simulation::step_log::StepEvent;
 use crate::state::context::{Context, OverrideEffect};
@@ -260,9 +260,9 @@ pub(super) fn idle_steps(run: &Simulation) -> impl Iterator<Item = Message> {
 /// Returns a doubt if an action stops a registry from which no container has its image, as after a
 /// slip in the name of the host.
 fn unused_registry(swarm: &Swarm, action: &Action) -> Option<Message> {
-    let PlayedAction::RegistryAction(RegistryAction::Stop {
+    let Action::StopRegistry {
         registries: RegistrySelector::Host(stopped),
-    }) = PlayedAction::from(action)
+    } = action
     else {
         return None;
     };

@@ -24,7 +24,6 @@ pub mod check {
     pub use super::failures::check::{CaseDraws, CaseResult, Check, Search, Violations};
     pub use super::failures::coverage::DrawTally;
     pub use super::failures::player::{CaseProgress, CheckPlayer};
-    pub use super::failures::reboots::RebootRule;
     pub use super::requirements::fault::Case;
 }
 
@@ -44,7 +43,7 @@ pub mod document {
 pub mod fault {
     //! The faults that a check injects.
 
-    pub use super::requirements::fault::{FailureKind, Kind, Mishap, Target, TimedFault};
+    pub use super::requirements::fault::{Kind, Mishap, Target, TimedFault};
 }
 
 pub mod findings {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::Error;
 use super::session::{nanoseconds, unknown};
-use crate::run::scenario::{Action, PlayedAction, RegistryAction, Verb};
+use crate::run::scenario::{Action, Verb};
 use crate::state::engine::RegistrySelector;
 
 /// A fault in a cluster, or the end of one.
@@ -57,6 +57,21 @@ impl Fault {
         Self(Action::StopEngine { node: node.into() })
     }
 
+    /// The engine of a node shuts down, and the machine starts again at once.
+    pub fn reboot(node: &str) -> Self {
+        Self(Action::Reboot { node: node.into() })
+    }
+
+    /// A node is drained.
+    pub fn drain(node: &str) -> Self {
+        Self(Action::Drain { node: node.into() })
+    }
+
+    /// A drained or paused node is made available again.
+    pub fn activate(node: &str) -> Self {
+        Self(Action::Activate { node: node.into() })
+    }
+
     /// The engine of a node hangs. Its containers keep running.
     pub fn freeze(node: &str) -> Self {
         Self(Action::Freeze { node: node.into() })
@@ -103,12 +118,12 @@ impl Fault {
     /// `stop_registry`.
     pub fn stop_registry() -> Self {
         let registries = RegistrySelector::All;
-        Self(PlayedAction::RegistryAction(RegistryAction::Stop { registries }).into())
+        Self(Action::StopRegistry { registries })
     }
 
     /// All stopped registries answer again.
     pub fn start_registry() -> Self {
         let registries = RegistrySelector::All;
-        Self(PlayedAction::RegistryAction(RegistryAction::Start { registries }).into())
+        Self(Action::StartRegistry { registries })
     }
 }

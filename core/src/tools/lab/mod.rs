@@ -67,7 +67,7 @@ use crate::run::simulation;
 use crate::run::simulation::RunOptions;
 use crate::shell::Line;
 use crate::tools::batch::BatchInput;
-use crate::tools::explore::check::{Check, RebootRule};
+use crate::tools::explore::check::Check;
 use crate::tools::project::conclude_reviewed;
 use crate::tools::rehearse::next_second;
 
@@ -262,10 +262,7 @@ impl Lab {
     /// Adds a step that runs a command on the first manager, at the time of the last step.
     fn with_command(self, line: impl FnOnce(&ParsedScenario) -> String) -> Self {
         self.edited(|scenario| {
-            let action = Action::Run {
-                on: scenario.first_manager().to_owned(),
-                line: line(scenario),
-            };
+            let action = Action::of_line(scenario.first_manager().to_owned(), line(scenario));
             let at = scenario
                 .steps
                 .last()
@@ -378,39 +375,12 @@ impl Lab {
     /// returns the requirements that they violate. A violation is no error, so a test has to assert
     /// [`Findings::hold`].
     pub fn check(&self, search: &Search) -> Result<Findings, Error> {
-        self.check_with_random_runs(search, None)
-    }
-
-    /// Like [`check`](Self::check), but with `count` random runs in all, on top of
-    /// [`Search::run_count_max`]. With `None`, each failure gets 20 as far as that limit allows.
-    pub fn check_with_random_runs(
-        &self,
-        search: &Search,
-        count: Option<usize>,
-    ) -> Result<Findings, Error> {
-        self.check_under(search, count, RebootRule::Skip)
-    }
-
-    /// Like [`check`](Self::check), but also reboots each node, which can end a server with the
-    /// restart condition `on-failure` for good. What a reboot breaks fails the check.
-    pub fn check_with_reboots(&self, search: &Search) -> Result<Findings, Error> {
-        self.check_under(search, None, RebootRule::Fail)
-    }
-
-    fn check_under(
-        &self,
-        search: &Search,
-        count: Option<usize>,
-        reboots: RebootRule,
-    ) -> Result<Findings, Error> {
         let scenario = self.scenario()?;
         let search = Search {
             lasting_ns: self.lasting_for_search_ns(search.lasting_ns),
             ..search.clone()
         };
-        let mut check =
-            Check::prepare_with_random_runs(&scenario, &self.budget.into(), &search, count)?;
-        check.set_reboots(reboots);
+        let check = Check::prepare(&scenario, &self.budget.into(), &search)?;
         Ok(conclude_reviewed(&check, &check.play_all(), None))
     }
 

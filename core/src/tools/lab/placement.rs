@@ -82,10 +82,11 @@ impl ServicePlacement {
     /// `"node"`, `"node.hostname"`, `"node.id"`, `"node.role"`, a node label such as `"zone"`, or
     /// an engine label such as `"engine.labels.disk"`.
     ///
-    /// As in the scheduler, the nodes without the label are one group, named `""`. So a misspelled
-    /// label gives one group; [`checked_tasks_per`](Self::checked_tasks_per) refuses it.
-    pub fn tasks_per(&self, per: &str) -> BTreeMap<String, usize> {
+    /// As in the scheduler, the nodes without the label are one group, named `""`. A label that no
+    /// node has is an error, unless the strategy that drew the cluster could have given it to one.
+    pub fn checked_tasks_per(&self, per: &str) -> Result<BTreeMap<String, usize>, Error> {
         let grouping = NodeGrouping::parse(per);
+        grouping.check(&self.known_labels).map_err(Error::Unknown)?;
 
         let mut counts = BTreeMap::new();
         for node in &self.eligible_nodes {
@@ -94,35 +95,17 @@ impl ServicePlacement {
         for node in self.nodes() {
             *counts.entry(node.group(grouping)).or_default() += 1;
         }
-        counts
+        Ok(counts)
     }
 
-    /// Returns how many more tasks the fullest group of [`tasks_per`](Self::tasks_per) has than the
-    /// emptiest. A spread is even if that is 0 or 1.
-    pub fn skew(&self, per: &str) -> usize {
-        let counts = self.tasks_per(per);
+    /// Returns how many more tasks the fullest group of
+    /// [`checked_tasks_per`](Self::checked_tasks_per) has than the emptiest, and fails as that
+    /// does. A spread is even if the result is 0 or 1.
+    pub fn checked_skew(&self, per: &str) -> Result<usize, Error> {
+        let counts = self.checked_tasks_per(per)?;
         let most = counts.values().max().unwrap_or(&0);
         let fewest = counts.values().min().unwrap_or(&0);
-        most - fewest
-    }
-
-    /// Like [`tasks_per`](Self::tasks_per), but fails for a label that no node has, unless the
-    /// strategy that drew the cluster could have given it to one.
-    pub fn checked_tasks_per(&self, per: &str) -> Result<BTreeMap<String, usize>, Error> {
-        self.check_grouping(per)?;
-        Ok(self.tasks_per(per))
-    }
-
-    /// Like [`skew`](Self::skew), but fails as [`checked_tasks_per`](Self::checked_tasks_per) does.
-    pub fn checked_skew(&self, per: &str) -> Result<usize, Error> {
-        self.check_grouping(per)?;
-        Ok(self.skew(per))
-    }
-
-    fn check_grouping(&self, per: &str) -> Result<(), Error> {
-        NodeGrouping::parse(per)
-            .check(&self.known_labels)
-            .map_err(Error::Unknown)
+        Ok(most - fewest)
     }
 }
 

@@ -179,6 +179,12 @@ impl Session {
     pub fn inject(&mut self, fault: Fault) -> Result<(), Error> {
         let Fault(action) = fault;
         self.check_operands(&action)?;
+        // Such a command would only fail later, when its wait for a leader has timed out.
+        if let Some(line) = action.manager_line()
+            && !self.simulation().swarm().has_leader()
+        {
+            return Err(Error::Fault(format!("{line}: the swarm has no leader")));
+        }
 
         let idle_count = self.simulation().idle_faults().len();
         self.console.state_mut().act(action);

@@ -49,7 +49,7 @@ pub(crate) trait SwarmOperator {
         let manager =
             live_nodes(self.simulation().swarm()).find(|node| node.role == NodeRole::Manager);
         let on = manager.map_or("", |node| node.hostname()).to_owned();
-        self.act_at(at.max(self.next_moment()), Action::Run { on, line });
+        self.act_at(at.max(self.next_moment()), Action::of_line(on, line));
     }
 }
 

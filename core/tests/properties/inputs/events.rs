@@ -117,3 +117,37 @@ fn an_event_gives_the_same_run_wherever_it_is_written() {
         }
     }
 }
+
+/// Returns the run with a reboot of `nodes` as a step.
+fn rebooted_by_step(story: &str, nodes: &str) -> Simulation {
+    play(
+        &format!("{story}  - {{at: {}, reboot: '{nodes}'}}\n", TIMES[0]),
+        &[],
+    )
+}
+
+/// The change `reboot=w1` is left out, because it takes a minute.
+#[test]
+fn a_reboot_gives_the_same_run_as_a_step_and_in_a_line() {
+    for nodes in NODES {
+        let as_step = rebooted_by_step(STORY, nodes);
+        assert!(as_step.idle_faults().is_empty(), "{nodes}");
+
+        let line = format!("if=tick 10007ms; reboot {nodes}");
+        let command = format!("run=reboot {nodes}@{}", TIMES[0]);
+        for change in [line, command] {
+            let run = play(STORY, std::slice::from_ref(&change));
+            assert_eq!(run.fingerprint(), as_step.fingerprint(), "{change}");
+        }
+    }
+
+    let mut shell = Console::start(parse(STORY, &[]), Budget::RUN).unwrap();
+    shell.type_line(&format!(
+        "run until {}; reboot w1; run until 120s",
+        TIMES[0]
+    ));
+    assert_eq!(
+        shell.fingerprint(),
+        rebooted_by_step(STORY, "w1").fingerprint()
+    );
+}

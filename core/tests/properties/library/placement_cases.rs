@@ -274,7 +274,10 @@ fn operations_reach_the_services_of_the_lab() -> Result<(), Error> {
     for case in cases {
         let own = case.play()?.placement().remove(0);
         assert_eq!(own.tasks.len() > 2, !case.operations.is_empty());
-        assert_eq!(own.tasks_per("node.hostname"), own.tasks_per("node"));
+        assert_eq!(
+            own.checked_tasks_per("node.hostname").unwrap(),
+            own.checked_tasks_per("node").unwrap()
+        );
     }
     Ok(())
 }

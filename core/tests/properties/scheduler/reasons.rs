@@ -279,7 +279,7 @@ fn assert_services(session: &Session) {
         let counts = last.nodes.iter().map(|it| (it.node.clone(), it.tasks));
         assert_eq!(
             counts.collect::<BTreeMap<_, _>>(),
-            service.tasks_per("node"),
+            service.checked_tasks_per("node").expect("a grouping"),
             "{explained}"
         );
         assert_eq!(last.pending, service.pending().count(), "{explained}");

@@ -141,14 +141,14 @@ fn equal_placements_stay_equal_although_a_seed_changes_the_ids() -> Result<(), E
 }
 
 #[test]
-fn only_the_checked_forms_refuse_an_unknown_label() -> Result<(), Error> {
+fn a_placement_refuses_an_unknown_label() -> Result<(), Error> {
     let mut swarm = Lab::new(MIXED_CLUSTER).service(&web()).play(&[])?;
     swarm.docker("docker node update --label-rm rack --label-add tier=1 w")?;
     let placement = swarm.placement().remove(0);
 
     assert_eq!(placement.checked_skew("rack")?, 0);
     assert_eq!(placement.checked_skew("tier")?, 1);
-    assert_eq!(placement.skew("zoen"), 0);
+    assert!(placement.checked_tasks_per("zoen").is_err());
 
     let errors = ["zoen", "hostname", "engine.labels.dsk"]
         .map(|per| placement.checked_skew(per).expect_err(per).to_string());

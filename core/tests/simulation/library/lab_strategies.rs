@@ -97,7 +97,7 @@ fn a_failed_assertion_of_the_test_gets_the_reason_for_the_placement() {
         .only([Operation::maintain("worker1")]);
 
     let failure = runner(1).run(&stories_on(&lab, 3), |story| {
-        proptest::prop_assert_eq!(story.play()?.placement()[0].skew("node"), 0);
+        proptest::prop_assert_eq!(story.play()?.placement()[0].checked_skew("node")?, 0);
         Ok(())
     });
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use swarmlab_core::lab::{Fault, Lab};
-use swarmlab_core::scenario::{Action, ParsedScenario};
+use swarmlab_core::scenario::{Action, ParsedScenario, RegistrySelector};
 
 use crate::Played;
 
@@ -180,19 +180,21 @@ expect:
 }
 
 #[test]
-fn the_released_type_shows_the_event_as_its_line() {
-    let text = "cluster: {managers: 1}\nsteps: [{stop_registry: 'registry.test:5000'}]";
-    let (scenario, _) = ParsedScenario::parse(text).unwrap();
+fn a_step_that_runs_the_words_of_the_shell_is_the_event() {
+    let registries = RegistrySelector::Host("registry.test:5000".to_owned());
+    let event = Action::StopRegistry { registries };
 
-    let Action::Run { line, .. } = &scenario.steps[0].action else {
-        panic!("{:?}", scenario.steps);
-    };
-    assert_eq!(line, "stop-registry registry.test:5000");
-    assert!(
-        scenario
-            .to_yaml()
-            .contains("stop_registry: registry.test:5000")
-    );
+    for step in [
+        "stop_registry: 'registry.test:5000'",
+        "run: 'stop-registry registry.test:5000'",
+    ] {
+        let text = format!("cluster: {{managers: 1}}\nsteps: [{{{step}}}]");
+        let (scenario, _) = ParsedScenario::parse(text.as_str()).unwrap();
+
+        assert_eq!(scenario.steps[0].action, event);
+        let saved = scenario.to_yaml();
+        assert!(saved.contains("stop_registry: registry.test:5000"));
+    }
 }
 
 #[test]

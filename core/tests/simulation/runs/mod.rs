@@ -3,6 +3,7 @@
 mod expectations;
 mod limits;
 mod moments;
+mod operator_events;
 pub(crate) mod placement_claims;
 mod problems;
 pub(crate) mod scenarios;

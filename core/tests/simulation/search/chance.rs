@@ -579,13 +579,14 @@ steps:
         kinds: vec![Kind::Power],
         only_expected: true,
         lasting_ns: 40 * SECOND,
+        // The random runs would break the limit that the directed ones have almost reached.
+        random_run_count: Some(0),
         ..Search::default()
     };
     let limits = (424..=428).map(|tenths| format!("{tenths}00ms"));
     let (mut proved_count, mut sampled_count) = (0, 0);
     for tolerate in limits {
-        // The random runs would break the limit that the directed ones have almost reached.
-        let findings = lab(&tolerate, "").check_with_random_runs(&search, Some(0));
+        let findings = lab(&tolerate, "").check(&search);
         let findings = findings.expect("a check");
         sampled_count += usize::from(findings.certainties == [Some(CertaintyKind::Sample)]);
         if findings.certainties == [Some(CertaintyKind::EveryChoice)] {

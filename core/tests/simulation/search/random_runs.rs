@@ -66,9 +66,10 @@ fn each_failure_gets_twenty_random_runs_within_the_limit_or_as_many_as_are_asked
         let search = Search {
             kinds: vec![Kind::Power],
             run_count_max,
+            random_run_count: asked,
             ..Search::default()
         };
-        let findings = Lab::new(text).check_with_random_runs(&search, asked);
+        let findings = Lab::new(text).check(&search);
         let findings = findings.expect("a check");
         (counts(&findings.verdict), findings.runs)
     };
@@ -129,11 +130,10 @@ expect: [{at: end, service: web, desired: 2}]",
     let search = Search {
         kinds: vec![Kind::Power],
         only_expected: true,
+        random_run_count: Some(800),
         ..Search::default()
     };
-    let findings = lab
-        .check_with_random_runs(&search, Some(800))
-        .expect("a check");
+    let findings = lab.check(&search).expect("a check");
     assert!(findings.hold(), "{findings}");
 }
 
@@ -147,16 +147,11 @@ fn play_batch(first_record: &str) -> (CaseBatch, Vec<CaseResult>) {
     let search = Search {
         kinds: vec![Kind::Power],
         run_count_max: 4,
+        random_run_count: Some(600),
         ..Search::default()
     };
-    let mut batch = CaseBatch::begin(
-        &input,
-        &scenario,
-        (&search, Some(600)),
-        first_record,
-        Budget::RUN,
-    )
-    .expect("a check");
+    let mut batch =
+        CaseBatch::begin(&input, &scenario, &search, first_record, Budget::RUN).expect("a check");
     batch.list(&|_, _| true);
 
     let mut player = CheckPlayer::default();

@@ -276,6 +276,7 @@ export const ko: Wording<OwnCode> = {
   "fault.no_leader_to_strike": () => "리더가 없어서 이 단계는 아무 일도 하지 않습니다",
   "fault.no_node_matches": ({ nodes }) => `지금은 ${nodes}에 해당하는 노드가 없습니다`,
   "fault.nothing_struck": ({ nodes }) => `앞선 이벤트에서 ${nodes} 이름을 쓴 적이 없어 복구할 대상이 없습니다`,
+  "fault.no_manager": ({ line }) => `\`${line}\` 명령을 실행할 매니저가 없습니다`,
   "fault.no_leader_to_join": ({ machine }) => `리더가 없어 ${josa(machine, "이/가")} 참여할 수 없습니다`,
   "fault.no_swarm_to_join": ({ machine }) => `${josa(machine, "이/가")} 참여할 스웜이 없습니다`,
   "fault.no_line_waits": ({ node }) => `${node}에서 기다리는 명령이 없어 중단할 것이 없습니다`,
@@ -1017,7 +1018,7 @@ export const ko: Wording<OwnCode> = {
     "현재의 머신과 타이밍으로는 문서가 실패해서 swarmlab 0.3처럼 실행합니다. 기본 머신에서 블록의 명령을 곧바로 이어서 실행합니다.",
   "page.excerpt_dropped": ({ file }) =>
     `이 블록은 ${file}의 일부일 뿐이어서 파일을 바꾸지 않습니다. 파일 전체를 싣거나 블록을 ${code("skip")}으로 표시하세요`,
-  "check.reboot": ({ node }) => `${josa(node, "이/가")} 재부팅됩니다`,
+  "check.reboots": ({ subjects }) => `${josa(anyOf(subjects), "이/가")} 재부팅됩니다`,
   "service_table.nothing_fails": () => "장애 없음",
   "service_table.crash": () => "노드 전원 꺼짐",
   "service_table.zone": () => "영역 전원 꺼짐",

@@ -303,6 +303,9 @@ impl Console {
         match control {
             EngineControl::Status if is_running => Ok("active\n".to_owned()),
             EngineControl::Status => Err("inactive".to_owned()),
+            EngineControl::Reboot => {
+                self.switch_engine(node, vec![Action::Reboot { node: node.into() }])
+            }
             _ if actions.is_empty() => Ok(String::new()),
             _ => self.switch_engine(node, actions),
         }
@@ -310,7 +313,10 @@ impl Console {
 
     /// Applies actions to a node, and waits for its engine if the last one starts it.
     fn switch_engine(&mut self, name: &str, actions: Vec<Action>) -> ConsoleResult {
-        let starts = matches!(actions.last(), Some(Action::Recover { .. }));
+        let starts = matches!(
+            actions.last(),
+            Some(Action::Recover { .. } | Action::Reboot { .. })
+        );
         if !self.simulation().is_up(name) {
             return Err(format!("{name} is off; `recover {name}` starts it"));
         }

@@ -5,7 +5,7 @@ use super::{help, jq};
 use crate::docker::cli::AttendedCommand;
 use crate::run::console::output::CallOutcome;
 use crate::run::console::{Console, ConsoleResult};
-use crate::run::scenario::{ACTIVATE, DRAIN, EngineControl, SshCall, Verb};
+use crate::run::scenario::{ACTIVATE, DRAIN, EngineControl, REBOOT, SshCall, Verb};
 use crate::shell::{Call, OptionTable, ParsedOptions};
 
 /// A program of the console.
@@ -123,7 +123,7 @@ const PROGRAMS: &[ConsoleProgram] = {
             EngineControl::SYSTEMCTL_OPTIONS.0, Machine, Prints(Console::systemctl)),
         row("service", "docker restart", "the same",
             "+", Machine, Prints(Console::systemctl)),
-        row("reboot", "[NODES]", "shut a node down and start it again; this one by default",
+        row(REBOOT, "[NODES]", "shut a node down and start it again; this one by default",
             "", Machine, Prints(Console::reboot)),
         row("ip", "addr", "show the addresses of this node",
             "", Machine, Prints(|console, it| console.interfaces(it.operands))),
@@ -166,7 +166,11 @@ const UNLOCK_KEY: &str = "SWMKEY-";
 pub(in crate::run::console) fn listed() -> impl Iterator<Item = ConsoleProgram> {
     let ssh_index = PROGRAMS.iter().position(|program| program.key == "ssh");
     let (before_actions, after_actions) = PROGRAMS.split_at(ssh_index.unwrap_or(0));
-    let actions = Verb::ALL.iter().map(|verb| ConsoleProgram::of_action(verb));
+    // An event such as `reboot` has a row of its own, because the shell waits for its end.
+    let actions = Verb::ALL
+        .iter()
+        .filter(|verb| PROGRAMS.iter().all(|program| program.key != verb.key))
+        .map(|verb| ConsoleProgram::of_action(verb));
 
     before_actions
         .iter()

@@ -67,21 +67,14 @@ impl Verdict {
         self.update_result();
     }
 
-    /// Adds a finding if its ID is new. One that fails also takes the place of a milder one.
-    /// Returns the ID if the finding was added.
-    pub(crate) fn add_if_new_or_failing_worse(&mut self, finding: RatedFinding) -> Option<String> {
+    /// Adds a finding if its ID is new, and returns whether it is.
+    pub(crate) fn add_if_new(&mut self, finding: RatedFinding) -> bool {
         let id = format!("{}{}", self.id_prefix, finding.id);
-        if let Some(index) = self.findings.iter().position(|it| it.id == id) {
-            let known = &self.findings[index];
-            let is_worse = !known.fails || known.severity < finding.severity;
-            if !finding.fails || !is_worse {
-                return None;
-            }
-            self.findings.remove(index);
+        let is_new = self.findings.iter().all(|it| it.id != id);
+        if is_new {
+            self.add_findings(vec![finding]);
         }
-
-        self.add_findings(vec![finding]);
-        Some(id)
+        is_new
     }
 
     /// Lets accepted findings pass. With `fail_on`, the other findings fail if they have at least

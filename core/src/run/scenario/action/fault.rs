@@ -44,6 +44,16 @@ impl FaultKind {
         words
     }
 
+    /// Returns the word that reports use for this kind.
+    pub(crate) fn word(self) -> &'static str {
+        self.words()[0]
+    }
+
+    /// Whether the fault lasts until it is repaired. Any other is over once it has struck.
+    pub(crate) const fn needs_repair(self) -> bool {
+        self.verb().inverse.is_some()
+    }
+
     /// Finds a kind by any of its [words](Self::words).
     pub fn named(word: &str) -> Option<Self> {
         let mut kinds = Self::ALL.iter().copied();

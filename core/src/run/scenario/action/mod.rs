@@ -2,13 +2,11 @@
 //!
 //! The table defines the keys of the scenario file with their JSON Schema, the shell's commands
 //! with help and completion, and the faults of `swarmlab check`. What an action does is implemented
-//! in `simulation::stage::faults`. [`Action`] is released and cannot grow, so the table builds a
-//! [`PlayedAction`].
+//! in `simulation::stage::faults`.
 
 mod fault;
 mod nodes;
 mod operands;
-mod played;
 mod programs;
 
 use serde::{Deserialize, Serialize};
@@ -17,11 +15,13 @@ pub use self::fault::FaultTarget;
 pub(crate) use self::nodes::{LEADER, NODE_OF, NodeTerm, NodeTermKind, has_label, role_hint};
 pub(crate) use self::operands::Operand;
 use self::operands::OperandWords;
-pub(crate) use self::played::{PlayedAction, RegistryAction};
-pub(crate) use self::programs::{ACTIVATE, DRAIN, EngineControl, SshCall, addressed, host_of};
+pub(crate) use self::programs::{
+    ACTIVATE, DRAIN, EngineControl, REBOOT, SshCall, addressed, host_of, names_nodes_to_reboot,
+};
 use crate::base::time::SECOND;
 use crate::base::units::Duration;
-use crate::shell::Line;
+use crate::shell::{Line, quoted};
+use crate::state::engine::RegistrySelector;
 use crate::state::message::{AnyOf, Message, check as message};
 use crate::state::model::Availability;
 
@@ -33,9 +33,9 @@ pub(crate) const SHUTDOWN_NS: u64 = SECOND;
 /// Wherever it has a node, it also takes a list (`worker1+worker2`), a label (`zone=a`), a
 /// constraint (`node.role==manager`), `leader` or `node-of:web.1`.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub enum Action {
-    /// Runs a command on a node. This also shows an event that has no variant here, such as
-    /// `stop-registry all`, by its line in the shell.
+    /// Runs a command on a node.
     Run {
         /// The node.
         on: String,
@@ -142,6 +142,31 @@ pub enum Action {
         /// The names that it calls, one after the other, each with a port or without: `api`, `db:5432`.
         upstreams: Vec<String>,
     },
+    /// The engine of a node shuts down, and the machine starts again at once.
+    Reboot {
+        /// The node.
+        node: String,
+    },
+    /// An operator drains a node, at a manager that is up.
+    Drain {
+        /// The node.
+        node: String,
+    },
+    /// An operator makes a drained or paused node available again.
+    Activate {
+        /// The node.
+        node: String,
+    },
+    /// Registries refuse connections from now on.
+    StopRegistry {
+        /// The registries.
+        registries: RegistrySelector,
+    },
+    /// Stopped registries answer again.
+    StartRegistry {
+        /// The registries.
+        registries: RegistrySelector,
+    },
 }
 
 /// An action as written in a scenario file or typed in the shell.
@@ -156,14 +181,13 @@ pub(crate) struct Verb {
     pub(crate) help: &'static str,
     /// The action that reverts it.
     pub(crate) inverse: Option<&'static Self>,
-    build: fn(Vec<String>) -> Result<PlayedAction, String>,
+    build: fn(Vec<String>) -> Result<Action, String>,
 }
 
 /// Defines the actions other than `run`. A row consists of
 ///
 /// - the description of the key in the JSON Schema;
-/// - the key with its kind of operand, its aliases after `or`, and the action that it creates,
-///   whose type has the name of a variant of [`PlayedAction`];
+/// - the key with its kind of operand, its aliases after `or`, and the action that it creates;
 /// - the help text of the shell;
 /// - `undone by`: the action that reverts it, if there is one;
 /// - `fault`, for faults that `swarmlab check` injects: what it injects them into, the name, and the
@@ -172,7 +196,7 @@ macro_rules! actions {
     ($(
         $(#[doc = $doc:literal])+
         $key:ident($operand:ident) $(or $alias:literal)*
-            = $family:ident::$action:ident { $($part:ident),* $(; $fixed:ident: $value:literal)? },
+            = Action::$action:ident { $($part:ident),* $(; $fixed:ident: $value:literal)? },
             $help:literal
             $(, undone by $inverse:ident)?
             $(, fault of $target:ident $fault:ident = $name:literal: $happens:ident)*;
@@ -241,12 +265,12 @@ macro_rules! actions {
             }
         }
 
-        impl PlayedAction {
+        impl Action {
             /// The action with its operands as words; `None` for a command.
             fn into_written(self) -> Option<(&'static Verb, Vec<String>)> {
                 match self {
-                    Self::Action(Action::Run { .. }) => None,
-                    $(Self::$family($family::$action { $($part,)* $($fixed: $value)? }) => {
+                    Self::Run { .. } => None,
+                    $(Self::$action { $($part,)* $($fixed: $value)? } => {
                         Some((&rows::$key, ($($part,)*).into_words()))
                     })+
                 }
@@ -255,7 +279,7 @@ macro_rules! actions {
 
         #[allow(non_upper_case_globals, reason = "named after the keys in the file")]
         mod rows {
-            use super::{Action, Operand, OperandWords, PlayedAction, RegistryAction, Verb};
+            use super::{Action, Operand, OperandWords, Verb};
 
             $(pub(super) const $key: Verb = Verb {
                 key: stringify!($key),
@@ -266,7 +290,7 @@ macro_rules! actions {
                 inverse: [$(Some(&$inverse),)? None][0],
                 build: |words| {
                     let ($($part,)*) = OperandWords::from_words(words)?;
-                    Ok(PlayedAction::$family($family::$action { $($part,)* $($fixed: $value)? }))
+                    Ok(Action::$action { $($part,)* $($fixed: $value)? })
                 },
             };)+
         }
@@ -278,6 +302,7 @@ macro_rules! actions {
 
         /// A fault that `swarmlab check` can inject.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        #[non_exhaustive]
         pub enum FaultKind {
             $($(#[doc = $help] $fault,)*)+
         }
@@ -364,6 +389,10 @@ actions! {
     unhealthy(Task) = Action::Unhealthy { task },
         "the health check of a task fails from now on",
         fault of Task Unhealthy = "unhealthy": unhealthy;
+    /// The node whose engine shuts down with its containers, and which then starts again at once.
+    reboot(Node) = Action::Reboot { node },
+        "a node shuts down, and starts again at once",
+        fault of Node Reboot = "reboot": reboots;
     /// Two nodes and the one-way latency between them, separated by commas: `manager1, manager2,
     /// 300ms`; at most `1s`. `usual` instead of a duration resets the latency.
     slow(Link) = Action::Slow { node, other, latency_ns },
@@ -385,16 +414,23 @@ actions! {
     /// The machine (one with `joined: false`) that joins the swarm.
     join(Node) = Action::Join { node },
         "a machine joins the swarm";
+    /// The node that is drained, as by `docker node update --availability drain` at a manager.
+    drain(NodeOrLabel) = Action::Drain { node },
+        "a node is drained",
+        undone by activate;
+    /// The drained or paused node that is made available again.
+    activate(NodeOrLabel) = Action::Activate { node },
+        "a drained node is made available again";
     /// The image of which a new build is pushed to its registry, so that the tag has another digest.
     push(Image) = Action::Push { image },
         "a new build of an image is pushed under its tag";
     /// The host of the registry that refuses connections from now on, such as `docker.io` for
     /// Docker Hub, or `all`.
-    stop_registry(Registry) or "stop-registry" = RegistryAction::Stop { registries },
+    stop_registry(Registry) or "stop-registry" = Action::StopRegistry { registries },
         "a registry refuses connections",
         undone by start_registry;
     /// The host of the stopped registry that answers again, or `all`.
-    start_registry(Registry) or "start-registry" = RegistryAction::Start { registries },
+    start_registry(Registry) or "start-registry" = Action::StartRegistry { registries },
         "a stopped registry answers again";
     /// A service and the names that it calls for each request from now on, separated by commas: `web, api`.
     calls(Services) = Action::Calls { service, upstreams },
@@ -405,18 +441,58 @@ actions! {
 }
 
 impl Action {
-    /// The action with its operands as words; `None` for a command.
-    fn written(&self) -> Option<(&'static Verb, Vec<String>)> {
-        PlayedAction::from(self).into_written()
+    /// Returns the action for a line that is to run on a node. A line that names an event in the
+    /// words of the shell, and that no machine has a program for, becomes that event. Stored files
+    /// have such steps: `run: stop-registry all`.
+    pub(crate) fn of_line(on: String, line: String) -> Self {
+        Self::event_of_line(&line).unwrap_or(Self::Run { on, line })
     }
 
-    /// Returns the node and the line of a command. Unlike a match of [`Self::Run`], it leaves out
-    /// the events that are only shown as one.
+    fn event_of_line(line: &str) -> Option<Self> {
+        let name = line.split_whitespace().next()?;
+        let verb = Verb::find(name)?;
+        let words = Line::from(line).plain_words()?;
+        let operands = words.get(1..)?;
+
+        let is_event = match verb.operand {
+            Operand::Registry => true,
+            _ => verb.key == REBOOT && names_nodes_to_reboot(operands),
+        };
+        if !is_event {
+            return None;
+        }
+        verb.action(verb.typed_words(&operands.join(" "))).ok()
+    }
+
+    /// The action with its operands as words; `None` for a command.
+    fn written(&self) -> Option<(&'static Verb, Vec<String>)> {
+        self.clone().into_written()
+    }
+
+    /// Returns the node and the line of a command.
     pub(crate) fn command(&self) -> Option<(&str, &str)> {
         match self {
-            Self::Run { on, line } if PlayedAction::from_line(line).is_none() => Some((on, line)),
+            Self::Run { on, line } => Some((on, line)),
             _ => None,
         }
+    }
+
+    /// Returns the line that an event types at a manager, if it is played that way. It then ends
+    /// as any command does, so it fails without a quorum.
+    pub(crate) fn manager_line(&self) -> Option<String> {
+        match self {
+            Self::Drain { node } => Some(format!("{DRAIN} {}", quoted(node))),
+            Self::Activate { node } => Some(format!("{ACTIVATE} {}", quoted(node))),
+            _ => None,
+        }
+    }
+
+    /// Whether an operator does this on purpose, and waits until it is done.
+    pub(crate) const fn is_deliberate(&self) -> bool {
+        matches!(
+            self,
+            Self::Run { .. } | Self::Reboot { .. } | Self::Drain { .. } | Self::Activate { .. }
+        )
     }
 
     /// The names of the machines that a fault may apply to. Without the cluster, `a+b` can be one
@@ -465,11 +541,14 @@ impl Action {
         verb.action(nodes).ok()
     }
 
-    /// Returns the nodes and their new availability, if it is a command that sets only that.
+    /// Returns the nodes and their new availability, if the action sets only that.
     pub(crate) fn availability_change(&self) -> Option<(String, Availability)> {
-        let Self::Run { on, line } = self else {
-            return None;
+        let (on, line) = match self {
+            Self::Drain { node } => return Some((node.clone(), Availability::Drain)),
+            Self::Activate { node } => return Some((node.clone(), Availability::Active)),
+            _ => self.command()?,
         };
+
         let words = Line::new(line.replace("$(hostname)", on)).plain_words()?;
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
 
@@ -527,13 +606,14 @@ impl Verb {
         Self::ALL.iter().copied().find(is_named)
     }
 
-    /// The faults of nodes that can be reverted, each with what reverts it.
+    /// The faults of nodes that can be reverted, each with what reverts it. A drain is no fault.
     #[cfg(feature = "schema")]
     pub(crate) fn node_faults() -> impl Iterator<Item = (&'static Self, &'static Self)> {
         Self::ALL
             .iter()
             .copied()
             .filter(|verb| verb.operand.node_count() == 1 || verb.operand.keeps_labels())
+            .filter(|verb| verb.key != DRAIN)
             .filter_map(|verb| Some((verb, verb.inverse?)))
     }
 
@@ -578,6 +658,6 @@ impl Verb {
                 "`{word}` is not an image with a tag, such as `app:latest`"
             ));
         }
-        (self.build)(words).map(Action::from)
+        (self.build)(words)
     }
 }

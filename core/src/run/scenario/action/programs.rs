@@ -8,6 +8,8 @@ use crate::shell::{OptionTable, name_of, split};
 pub(crate) const DRAIN: &str = "drain";
 /// The program that makes drained nodes available again.
 pub(crate) const ACTIVATE: &str = "activate";
+/// The program that reboots its machine.
+pub(crate) const REBOOT: &str = "reboot";
 
 /// The units of systemd that stand for the engine.
 const ENGINE_UNITS: [&str; 3] = ["docker", "docker.service", "docker.socket"];
@@ -40,9 +42,9 @@ impl EngineControl {
         Some(match (name_of(program), arguments) {
             ("systemctl", _) => Self::of_systemctl(arguments),
             ("service", [unit, verb]) if unit == "docker" => Self::of_verb(verb),
-            ("reboot", []) => Ok(Self::Reboot),
-            ("reboot", [when]) if when == "now" => Ok(Self::Reboot),
-            ("reboot", _) => Err("usage: reboot [now]".to_owned()),
+            (REBOOT, []) => Ok(Self::Reboot),
+            (REBOOT, [when]) if when == "now" => Ok(Self::Reboot),
+            (REBOOT, _) => Err("usage: reboot [now]".to_owned()),
             _ => return None,
         })
     }
@@ -94,6 +96,14 @@ impl EngineControl {
             _ => Vec::new(),
         }
     }
+}
+
+/// Whether the words after `reboot` name nodes, as those of the event do. Without any, with `now`
+/// or with an option, it is the program of a machine.
+pub(crate) fn names_nodes_to_reboot(operands: &[String]) -> bool {
+    operands
+        .first()
+        .is_some_and(|first| first != "now" && !first.starts_with('-'))
 }
 
 /// A call of `ssh`.

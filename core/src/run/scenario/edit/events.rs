@@ -44,6 +44,15 @@ impl ParsedScenario {
         fault: &Action,
         moment: Option<EditMoment>,
     ) -> Result<(), EditError> {
+        // These become docker's own commands, so that a report shows what an operator would type.
+        match fault {
+            Action::Drain { node } => return self.add_for_each(node, moment, Self::add_drain),
+            Action::Activate { node } => {
+                return self.add_for_each(node, moment, Self::add_activation);
+            }
+            _ => {}
+        }
+
         self.add_event(self.time_of(moment)?, self.with_listed_nodes(fault));
         if let Some(EditMoment::Between(_, until)) = moment
             && let Some(repair) = inverse(fault)
@@ -115,11 +124,7 @@ impl ParsedScenario {
         Ok(())
     }
 
-    pub(super) fn add_drain(
-        &mut self,
-        node: &str,
-        moment: Option<EditMoment>,
-    ) -> Result<(), EditError> {
+    fn add_drain(&mut self, node: &str, moment: Option<EditMoment>) -> Result<(), EditError> {
         self.add_availability(self.time_of(moment)?, node, Availability::Drain);
         if let Some(EditMoment::Between(_, until)) = moment {
             self.add_availability(until, node, Availability::Active);
@@ -127,11 +132,7 @@ impl ParsedScenario {
         Ok(())
     }
 
-    pub(super) fn add_activation(
-        &mut self,
-        node: &str,
-        moment: Option<EditMoment>,
-    ) -> Result<(), EditError> {
+    fn add_activation(&mut self, node: &str, moment: Option<EditMoment>) -> Result<(), EditError> {
         self.add_availability(self.time_of(moment)?, node, Availability::Active);
         Ok(())
     }
@@ -184,7 +185,7 @@ impl ParsedScenario {
         let on = on
             .unwrap_or_else(|| self.first_unaffected_manager(at))
             .to_owned();
-        self.add_event(at, Action::Run { on, line });
+        self.add_event(at, Action::of_line(on, line));
     }
 
     /// Where an operator would type at a moment: at the first manager that no fault has struck.
@@ -193,6 +194,7 @@ impl ParsedScenario {
             .steps
             .iter()
             .take_while(|step| step.at <= at)
+            .filter(|step| !step.action.is_deliberate())
             .flat_map(|step| step.action.operands())
             .collect();
         let struck: Vec<NodeTerm<'_>> = fault_operands

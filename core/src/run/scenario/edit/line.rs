@@ -7,13 +7,15 @@ use super::events::PAUSE_NS;
 use super::{EditError, EditKind, parse_duration_ns};
 use crate::base::diagnostic::nearest;
 use crate::docker::cli::tree::ROOT;
-use crate::run::scenario::{ACTIVATE, Action, DRAIN, EngineControl, Verb};
+use crate::run::scenario::{
+    ACTIVATE, Action, DRAIN, EngineControl, REBOOT, Verb, names_nodes_to_reboot,
+};
 use crate::shell::syntax::ListOperator;
 use crate::shell::{self, Files, Line, Shell};
 
 const TICK: &str = "tick";
 /// The programs that a line can call, besides events and the programs of every shell.
-const PROGRAMS: [&str; 6] = [TICK, DRAIN, ACTIVATE, "reboot", "systemctl", "ssh"];
+const PROGRAMS: [&str; 6] = [TICK, DRAIN, ACTIVATE, REBOOT, "systemctl", "ssh"];
 const PART_COUNT_MAX: usize = 64;
 pub(super) const EXAMPLE: &str = "write events, docker commands and `tick` with `;` between them, \
                                   as in `crash worker1; tick 90s; recover worker1`";
@@ -47,7 +49,10 @@ pub(super) fn parse(text: &str) -> Result<Vec<TimedEdit>, EditError> {
                 if follows_command {
                     offset_ns += PAUSE_NS;
                 }
-                follows_command = !matches!(kind, EditKind::Fault(_));
+                follows_command = match &kind {
+                    EditKind::Fault(action) => action.is_deliberate(),
+                    _ => true,
+                };
                 edits.push(TimedEdit { offset_ns, kind });
             }
         }
@@ -121,16 +126,18 @@ fn parse_part(pipeline: &Line) -> Result<LinePart, EditError> {
                 parse_duration_ns(&format!("{time}s")).or_else(|_| parse_duration_ns(time))?;
             return Ok(LinePart::Tick { duration_ns });
         }
-        // A change names several nodes as `worker1+worker2`.
-        (DRAIN, [_, ..]) => EditKind::Drain(operands.join("+")),
-        (ACTIVATE, [_, ..]) => EditKind::Activate(operands.join("+")),
-        // `reboot now` names no node: it is the machine's own command.
-        ("reboot", [first, ..]) if first != "now" => {
-            EditKind::Run(format!("@{} reboot", operands.join("+")))
-        }
+        // Without nodes, these are the programs of a machine.
+        (DRAIN | ACTIVATE, []) => parse_command(pipeline)?,
+        (REBOOT, _) if !names_nodes_to_reboot(operands) => parse_command(pipeline)?,
         _ if let Some(verb) = Verb::find(name) => {
             let usage = format!("expected `{} {}`", verb.word(), verb.operand.usage());
-            let action = verb.action(verb.typed_words(&operands.join(" ")));
+            // The programs of the same names take several labels too, which only `+` keeps apart.
+            let separator = if PROGRAMS.contains(&verb.key) {
+                "+"
+            } else {
+                " "
+            };
+            let action = verb.action(verb.typed_words(&operands.join(separator)));
             EditKind::Fault(action.map_err(|why| EditError::new(why, usage))?)
         }
         _ if let Some(action) = engine_event(name, operands) => EditKind::Fault(action),
@@ -156,7 +163,8 @@ fn engine_event(address: &str, words: &[String]) -> Option<Action> {
 
 /// Returns a command for a machine, unless no machine could run it.
 fn parse_command(pipeline: &Line) -> Result<EditKind, EditError> {
-    let is_event = |name: &str| name == TICK || Verb::find(name).is_some();
+    let is_event =
+        |name: &str| name == TICK || (Verb::find(name).is_some() && !PROGRAMS.contains(&name));
     if pipeline.script().is_ok_and(|it| it.names_program(is_event)) {
         let message = if pipeline.script().is_ok_and(|it| it.items.len() > 1) {
             "an event cannot share its line with `&` or a here-document"

@@ -30,6 +30,7 @@ pub(super) use sequence::EditSequence;
 pub(super) use service::{overrides_from_file, overrides_to_file};
 
 use self::service::ServiceEdit;
+use super::REBOOT;
 use super::engines::EngineScope;
 use super::{Action, Operand, Setting, Verb};
 use crate::base::diagnostic::{Code, Diagnostic, Span, nearest, quoted_list};
@@ -46,8 +47,8 @@ pub(super) const ALL_ENGINES: &str = "all-engines";
 pub(crate) const LINE_EDIT: &str = "if";
 
 /// The names of the changes that are neither about one service nor a fault of a step, as
-/// offered for an unknown name. `activate` and `if` are accepted too, but not offered.
-const NAMES: [&str; 15] = [
+/// offered for an unknown name. `if` is accepted too, but not offered.
+const NAMES: [&str; 13] = [
     "managers",
     "workers",
     "engine",
@@ -56,8 +57,6 @@ const NAMES: [&str; 15] = [
     "remove-node",
     "node-label",
     "down",
-    "drain",
-    "reboot",
     "run",
     "update",
     "skip",
@@ -119,10 +118,8 @@ enum EditKind {
     Fault(Action),
     /// A command line.
     Run(String),
-    Reboot(String),
-    Drain(String),
-    /// The end of a drain.
-    Activate(String),
+    /// Shuts nodes down, and starts them again later. The event `reboot` does so at once.
+    SlowReboot(String),
     /// Events and commands, one after the other.
     Line(Vec<line::TimedEdit>),
     Update(String),
@@ -351,14 +348,12 @@ impl EditKind {
             "add-worker" => Self::AddWorker(value.to_owned()),
             "remove-node" => Self::RemoveNode(value.to_owned()),
             "node-label" => parse_node_label(value)?,
-            "reboot" => Self::Reboot(value.to_owned()),
+            REBOOT => Self::SlowReboot(value.to_owned()),
             "run" if value.is_empty() => {
                 let example = "`docker service ls` or the like";
                 return Err(EditError::invalid_value(value, "a command", example));
             }
             "run" => Self::Run(value.to_owned()),
-            "drain" => Self::Drain(value.to_owned()),
-            "activate" => Self::Activate(value.to_owned()),
             LINE_EDIT => Self::Line(line::parse(value)?),
             "update" => Self::Update(value.to_owned()),
             "skip" => Self::Skip(SimTime(parse_duration_ns(value)?)),
@@ -381,13 +376,7 @@ impl EditKind {
     const fn is_event(&self) -> bool {
         matches!(
             self,
-            Self::Fault(_)
-                | Self::Run(_)
-                | Self::Reboot(_)
-                | Self::Drain(_)
-                | Self::Activate(_)
-                | Self::Line(_)
-                | Self::Update(_)
+            Self::Fault(_) | Self::Run(_) | Self::SlowReboot(_) | Self::Line(_) | Self::Update(_)
         )
     }
 
@@ -403,7 +392,7 @@ impl EditKind {
     fn can_end(&self) -> bool {
         match self {
             Self::Fault(action) => events::inverse(action).is_some(),
-            _ => matches!(self, Self::Drain(_) | Self::Reboot(_)),
+            _ => matches!(self, Self::SlowReboot(_)),
         }
     }
 }

@@ -12,7 +12,7 @@ impl EditKind {
     pub(super) fn node_words(&self) -> Vec<String> {
         match self {
             Self::Fault(action) => action.node_words(),
-            Self::Reboot(nodes) | Self::Drain(nodes) | Self::Activate(nodes) => vec![nodes.clone()],
+            Self::SlowReboot(nodes) => vec![nodes.clone()],
             Self::Run(line) if let Some((on, _)) = addressed(line) => vec![on],
             Self::Line(parts) => parts.iter().flat_map(|it| it.kind.node_words()).collect(),
             _ => Vec::new(),
@@ -27,7 +27,7 @@ impl EditKind {
                     *action = changed;
                 }
             }
-            Self::Reboot(nodes) | Self::Drain(nodes) | Self::Activate(nodes) => {
+            Self::SlowReboot(nodes) => {
                 *nodes = words.concat();
             }
             Self::Run(line) => {

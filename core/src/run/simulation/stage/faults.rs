@@ -5,7 +5,7 @@ use crate::base::collections::CollectTree as _;
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::units::Duration;
 use crate::node::agent::EngineEnd;
-use crate::run::scenario::{Action, PlayedAction, has_label};
+use crate::run::scenario::{Action, has_label};
 use crate::run::simulation::machines::SwarmMembership;
 use crate::run::simulation::step_log::StepEvent;
 use crate::state::context::FaultEvent;
@@ -17,10 +17,8 @@ use crate::swarm::cause_log::{CauseEntry, ContainerSetback, NodeSetback};
 impl Stage {
     /// Executes a step of the scenario.
     pub(super) fn execute_step(&mut self, staged: &StagedStep) {
-        match (&staged.action, &staged.line) {
-            (PlayedAction::Action(Action::Run { on, .. }), Some(line))
-                if self.machines.find(on).is_some() =>
-            {
+        match (&staged.step.action, &staged.line) {
+            (Action::Run { on, .. }, Some(line)) if self.machines.find(on).is_some() => {
                 self.type_line(on, line);
             }
             (action, _) => self.play(action),
@@ -28,24 +26,7 @@ impl Stage {
     }
 
     /// Executes the action of a step or of an input.
-    pub(super) fn play(&mut self, action: &PlayedAction) {
-        match action {
-            PlayedAction::Action(action) => self.act(action),
-            PlayedAction::RegistryAction(event) => {
-                self.begin_event(&|| action.clone().into());
-                self.switch_registries(event);
-            }
-        }
-    }
-
-    /// Logs an event, and makes it the cause of what follows.
-    fn begin_event(&mut self, action: &dyn Fn() -> Action) {
-        self.step_log
-            .note(&mut self.swarm, &|| StepEvent::Acted(action()));
-        self.attribute_to_fault();
-    }
-
-    fn act(&mut self, action: &Action) {
+    pub(super) fn play(&mut self, action: &Action) {
         if self.is_resolved(action) {
             return self.act_on_resolved(action);
         }
@@ -61,12 +42,12 @@ impl Stage {
     }
 
     fn act_on_resolved(&mut self, action: &Action) {
-        if matches!(action, Action::Run { .. }) {
-            // A command is logged once it has a process.
-            self.attribute_to_fault();
-        } else {
-            self.begin_event(&|| action.clone());
+        // A command is logged once it has a process.
+        if action.command().is_none() && action.manager_line().is_none() {
+            self.step_log
+                .note(&mut self.swarm, &|| StepEvent::Acted(action.clone()));
         }
+        self.attribute_to_fault();
         self.carry_out(action);
     }
 
@@ -101,6 +82,10 @@ impl Stage {
             }
             Action::Heal => self.heal(),
             Action::Interrupt { node } => self.interrupt_at(node),
+            Action::Reboot { node } => self.reboot(node),
+            Action::Drain { .. } | Action::Activate { .. } => self.type_at_manager(action),
+            Action::StopRegistry { registries } => self.stop_registries(registries),
+            Action::StartRegistry { registries } => self.start_registries(registries),
         }
     }
 
@@ -144,12 +129,7 @@ impl Stage {
 
     /// The services whose containers a step changes at once, or `None` if it may change any.
     pub(super) fn services_of_fault(&self, index: usize) -> Option<Vec<ServiceId>> {
-        let action = match &self.step_by_index(index)?.action {
-            PlayedAction::Action(action) => action,
-            PlayedAction::RegistryAction(_) => return Some(Vec::new()),
-        };
-
-        match action {
+        match &self.step_by_index(index)?.step.action {
             action if !self.is_resolved(action) => None,
             Action::Crash { node }
             | Action::Recover { node }
@@ -169,12 +149,10 @@ impl Stage {
             | Action::BlockData { .. }
             | Action::Calls { .. }
             | Action::BlockGossip { .. }
+            | Action::StopRegistry { .. }
+            | Action::StartRegistry { .. }
             | Action::Heal => Some(Vec::new()),
-            Action::Run { .. }
-            | Action::Join { .. }
-            | Action::Push { .. }
-            | Action::Wipe { .. }
-            | Action::Interrupt { .. } => None,
+            _ => None,
         }
     }
 

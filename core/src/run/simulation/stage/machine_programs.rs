@@ -1,5 +1,5 @@
 //! The programs with which a step acts on machines: `systemctl`, `reboot`, `ssh`, `@NODE`, `drain`
-//! and `activate`.
+//! and `activate`. The events of the same names are played with them.
 
 use std::sync::Arc;
 
@@ -7,9 +7,11 @@ use super::Stage;
 use super::scripts::handed_line;
 use super::targets::TargetUse;
 use crate::docker::cli::CommandOutput;
-use crate::run::scenario::{ACTIVATE, Action, DRAIN, EngineControl, SshCall, host_of};
+use crate::run::scenario::{ACTIVATE, Action, DRAIN, EngineControl, REBOOT, SshCall, host_of};
 use crate::run::simulation::machines::Machine;
+use crate::run::simulation::step_log::StepEvent;
 use crate::shell::{BuiltPipeline, Call, Line, name_of, quoted};
+use crate::state::message::fault;
 
 /// How the script goes on that has called such a program.
 pub(super) enum MachineReply {
@@ -62,6 +64,38 @@ impl Stage {
         Some(reply.unwrap_or_else(MachineReply::Ended))
     }
 
+    /// Plays the event `reboot`.
+    pub(super) fn reboot(&mut self, name: &str) {
+        let Some(machine) = self.machines.find(name) else {
+            return self.note_idle_fault(fault::unknown_machine(name));
+        };
+
+        match self.machines.node(machine) {
+            // Faults have no effect outside of a swarm, but the machine's own program has.
+            None => self.type_line(name, &REBOOT.into()),
+            Some(node) if !self.swarm.has_power(node) => {
+                self.note_idle_fault(fault::no_power(name));
+            }
+            Some(_) => {
+                let actions = EngineControl::Reboot.actions(name, self.has_engine(machine));
+                self.carry_out_in_turn(&actions);
+            }
+        }
+    }
+
+    /// Plays an event that is a [line at a manager](Action::manager_line).
+    pub(super) fn type_at_manager(&mut self, action: &Action) {
+        let Some(line) = action.manager_line() else {
+            return;
+        };
+        let Some(manager) = self.operator_manager() else {
+            return self.note_fault_without_effect(&StepEvent::Refused, fault::no_manager(&line));
+        };
+
+        let on = self.machines.setup(manager).name.clone();
+        self.type_line(&on, &Line::new(line));
+    }
+
     /// Runs `systemctl` or `reboot` as the faults and repairs that have the same effect.
     fn control_engine(&mut self, machine: Machine, control: EngineControl) -> MachineReply {
         let is_running = self.has_engine(machine);
@@ -89,10 +123,19 @@ impl Stage {
         }
     }
 
-    /// Carries out all of the actions, and lets the swarm settle after each. The error explains the
-    /// first action that had no effect.
+    /// Carries out all of the actions. The error explains the first that had no effect.
     fn carry_out_for_script(&mut self, actions: &[Action]) -> Result<(), CommandOutput> {
         let earlier_idle_count = self.lines.idle_faults().len();
+        self.carry_out_in_turn(actions);
+
+        match self.lines.idle_faults().get(earlier_idle_count) {
+            Some(fault) => Err(CommandOutput::refused(fault.why.clone())),
+            None => Ok(()),
+        }
+    }
+
+    /// Carries out actions at one moment, and lets the swarm settle after each.
+    fn carry_out_in_turn(&mut self, actions: &[Action]) {
         for action in actions {
             // A step invalidates what is cached about the swarm when it begins. Do so again,
             // because its script may have slept since.
@@ -103,11 +146,6 @@ impl Stage {
 
             self.carry_out(action);
             self.swarm.settle();
-        }
-
-        match self.lines.idle_faults().get(earlier_idle_count) {
-            Some(fault) => Err(CommandOutput::refused(fault.why.clone())),
-            None => Ok(()),
         }
     }
 

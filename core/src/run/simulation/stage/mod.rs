@@ -35,7 +35,7 @@ use crate::docker::daemon::runner::ContainerSite;
 use crate::docker::daemon::{self, Execution, NO_NODE, Wait};
 use crate::docker::http::{Request, Response};
 use crate::node::traffic::Traffic;
-use crate::run::scenario::{ParsedScenario, PlayedAction, Step};
+use crate::run::scenario::{ParsedScenario, Step};
 use crate::shell::Line;
 use crate::state::context::{Event, FaultEvent, Record, RecordKind};
 use crate::state::message::Message;
@@ -750,7 +750,7 @@ impl World for Stage {
             Input::Act(action) => {
                 // Names and connections in containers may now have other results.
                 self.swarm.kernel.container_news.has_network_changed = true;
-                self.play(&PlayedAction::from(&action));
+                self.play(&action);
                 self.after_step();
             }
             Input::Type { on, line } => {

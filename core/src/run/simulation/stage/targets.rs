@@ -68,6 +68,11 @@ impl Stage {
 
     /// Whether an action can be carried out as it is written.
     pub(super) fn is_resolved(&self, action: &Action) -> bool {
+        // The program that such an event calls finds the nodes itself.
+        if action.manager_line().is_some() {
+            return true;
+        }
+
         let words = action.node_words();
         words.iter().all(|word| match &self.terms(word)[..] {
             [term] if term.kind == NodeTermKind::Label => action
@@ -228,6 +233,20 @@ impl Stage {
             }
             _ => current,
         }
+    }
+
+    /// Returns the manager at which an operator would type: the first one that answers and reaches
+    /// the leader, or else any whose engine runs.
+    pub(super) fn operator_manager(&self) -> Option<Machine> {
+        let swarm = &self.swarm;
+        let nodes = swarm.kernel.store.nodes();
+        let in_contact = nodes
+            .filter(|node| node.role == NodeRole::Manager)
+            .filter(|node| !swarm.is_frozen(node.id) && swarm.reaches_leader(node.id))
+            .filter_map(|node| self.machines.of_node(node.id))
+            .filter(|&machine| self.has_engine(machine))
+            .min();
+        in_contact.or_else(|| self.running_manager())
     }
 
     fn running_manager(&self) -> Option<Machine> {

@@ -8,13 +8,19 @@
 )]
 
 mod answer;
+mod check;
 mod experiment;
 mod narration;
 
 use super::CatalogueEntry;
 
 pub(super) fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
-    [answer::CATALOG, experiment::CATALOG, narration::CATALOG]
-        .into_iter()
-        .flatten()
+    [
+        answer::CATALOG,
+        check::CATALOG,
+        experiment::CATALOG,
+        narration::CATALOG,
+    ]
+    .into_iter()
+    .flatten()
 }

@@ -342,7 +342,7 @@ impl SearchReport for Findings {
             .filter_map(|(index, finding)| {
                 let scenario = self
                     .kept(index, self.reported_failure_set(index))
-                    .or_else(|| self.reboot_breaking(index))?;
+                    .or_else(|| self.kept_for_warning(index))?;
                 Some((finding.promise.to_string(), scenario))
             })
             .collect()

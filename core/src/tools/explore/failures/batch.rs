@@ -9,7 +9,6 @@ use super::cases::CaseList;
 use super::check::{CaseDraws, CaseResult, Check, Search, Violations};
 use super::player::{CaseProgress, CheckPlayer};
 use super::random_runs::{BLOCK_RUN_COUNT, RandomBlock};
-use super::reboots::RebootRule;
 use crate::base::collections::BTreeSet;
 use crate::base::diagnostic::Diagnostics;
 use crate::run::mask::ValueMask;
@@ -18,27 +17,35 @@ use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Budget;
 use crate::state::message::Message;
 use crate::tools::batch::{
-    Batch, BatchIds, BatchInput, Header, Invalid, from_line, is_of_other_list, to_line,
+    Batch, BatchIds, BatchInput, Header, Invalid, RunOrigin, from_line, is_of_other_list, to_line,
 };
-use crate::tools::explore::requirements::fault::Case;
+use crate::tools::explore::requirements::fault::{Case, Kind};
 use crate::tools::explore::requirements::requirement::{Cost, Requirement};
 use crate::tools::explore::scheduler::GoOn;
 use crate::tools::explore::scheduler::rounds::FINISH_FACTOR;
 
 /// The runs of a check, by seed and then by the time of their first fault. If a failure has many
-/// random runs, most of them follow in blocks after the last case.
+/// random runs, most of them follow in blocks after these cases. The reboots come last.
 #[derive(Clone, Debug)]
 pub struct CaseBatch {
     ids: BatchIds,
     check: Check,
-    /// The index of the case of each run before the blocks.
-    order: Vec<usize>,
-    blocks: Vec<RandomBlock>,
-    /// The number of runs that the file to resume was written for.
+    runs: Vec<CaseBatchRun>,
+    /// The number of runs before the reboots.
+    base_run_count: usize,
+    /// The number of runs before the reboots in the file to resume.
     stored_run_count: Option<usize>,
     /// The mask that hides sensitive values. Stored records may be masked, so comparisons have to
     /// allow for it.
     mask: ValueMask,
+}
+
+/// What one record of a [`CaseBatch`] is about.
+#[derive(Clone, Debug)]
+enum CaseBatchRun {
+    /// The case with this index.
+    Case(usize),
+    Block(RandomBlock),
 }
 
 /// The results of a [`CaseBatch`], with each block added to its case.
@@ -56,11 +63,16 @@ struct CheckRecord<'c> {
     header: Header,
     /// The ID of the batch, computed without the version of swarmlab.
     job: &'c str,
+    /// The number of runs before the reboots, if there are any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    base_run_count: Option<usize>,
     #[serde(flatten)]
     case: &'c Case,
     broken: Vec<StoredViolation<&'c Requirement, &'c Message>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     broken_by_fewer: Vec<StoredViolation<&'c Requirement, &'c Message>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warned: Vec<StoredViolation<&'c Requirement, &'c Message>>,
     findings: &'c Option<Vec<SwarmFinding>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     draws: &'c Option<CaseDraws>,
@@ -80,6 +92,8 @@ struct StoredCheckRun {
     broken: Vec<StoredViolation<Value, Message>>,
     #[serde(default)]
     broken_by_fewer: Vec<StoredViolation<Value, Message>>,
+    #[serde(default)]
+    warned: Vec<StoredViolation<Value, Message>>,
     /// The findings of the run. Records from versions before 0.3 have none.
     findings: Option<Vec<SwarmFinding>>,
     draws: Option<CaseDraws>,
@@ -102,7 +116,23 @@ struct StoredViolation<R, M> {
     remedy: Option<M>,
 }
 
+/// Returns what the IDs of a batch hash of its search. Stored batches have to keep their IDs, so
+/// that leaves out the default of random runs, and the reboots, which only add runs at the end.
+fn id_parameters(search: &Search) -> Value {
+    let mut search = search.clone();
+    search.kinds.retain(|&kind| kind != Kind::Reboot);
+    match search.random_run_count {
+        None => json!({ "check": search }),
+        Some(count) => json!({ "check": search, "random_runs": count }),
+    }
+}
+
 impl CaseBatch {
+    /// Whether the file that begins with `first_record` was written for a check with reboots.
+    pub fn has_reboots(first_record: &str) -> bool {
+        from_line::<RunOrigin>(first_record).is_ok_and(|it| it.base_run_count() < it.run_count)
+    }
+
     /// Lists the runs, each of which gets `budget`. `scenario` is the parsed `input`. To resume a
     /// batch, pass its first record as `first_record`, because earlier versions listed different
     /// runs. Otherwise pass an empty string.
@@ -113,32 +143,26 @@ impl CaseBatch {
         first_record: &str,
         budget: Budget,
     ) -> Result<Self, Diagnostics> {
-        let mut batch = Self::begin(input, scenario, (search, None), first_record, budget)?;
+        let mut batch = Self::begin(input, scenario, search, first_record, budget)?;
         batch.list(&|_, _| true);
         Ok(batch)
     }
 
     /// Like [`Self::prepare`], but plays no case, so that a caller with threads can play each
-    /// [`level`](Self::level) itself. `random_run_count` is as for
-    /// [`Check::prepare_with_random_runs`].
+    /// [`level`](Self::level) itself.
     pub fn begin(
         input: &BatchInput,
         scenario: &ParsedScenario,
-        (search, random_run_count): (&Search, Option<usize>),
+        search: &Search,
         first_record: &str,
         budget: Budget,
     ) -> Result<Self, Diagnostics> {
         let list = CaseList::continuing(first_record);
         let options = input.run_options(budget);
-        let check = Check::begin(scenario, &options, search, list, random_run_count)?;
+        let check = Check::begin(scenario, &options, search, list)?;
 
-        // The default is left out, so that stored batches keep their IDs.
-        let parameters = match random_run_count {
-            None => json!({ "check": search }),
-            Some(count) => json!({ "check": search, "random_runs": count }),
-        };
         let mask = scenario.mask_of_records();
-        let mut batch = Self::of(input.ids(&parameters), mask, check);
+        let mut batch = Self::of(input.ids(&id_parameters(search)), mask, check);
         batch.number_runs_like(first_record);
         Ok(batch)
     }
@@ -147,8 +171,8 @@ impl CaseBatch {
         let mut batch = Self {
             ids,
             check,
-            order: Vec::new(),
-            blocks: Vec::new(),
+            runs: Vec::new(),
+            base_run_count: 0,
             stored_run_count: None,
             mask,
         };
@@ -158,31 +182,41 @@ impl CaseBatch {
 
     /// Divides the random runs among the records as the file does that begins with `first_record`.
     pub fn number_runs_like(&mut self, first_record: &str) {
-        let header = from_line::<Header>(first_record).ok();
-        self.stored_run_count = header.map(|it| it.run_count);
+        let origin = from_line::<RunOrigin>(first_record).ok();
+        self.stored_run_count = origin.map(|it| it.base_run_count());
         self.number_runs();
     }
 
     fn number_runs(&mut self) {
-        self.order = self.check.play_order();
+        let cases = &self.check.cases;
+        let order = self.check.play_order();
+        let (others, reboots) =
+            order.split_at(order.partition_point(|&it| !cases[it].has_reboot()));
+        self.runs = others.iter().copied().map(CaseBatchRun::Case).collect();
 
         // Version 0.5 stored all random runs of a case in its record. Such a file goes on that way.
-        let has_only_cases = self.stored_run_count == Some(self.order.len());
-        self.blocks = match &self.check.draws {
-            Some(draws) if !has_only_cases => draws.random.blocks(&self.check.cases),
-            _ => Vec::new(),
-        };
+        let has_only_cases = self.stored_run_count == Some(others.len());
+        if !has_only_cases && let Some(draws) = &self.check.draws {
+            let blocks = draws.random.blocks(cases);
+            self.runs
+                .extend(blocks.into_iter().map(CaseBatchRun::Block));
+        }
+
+        self.base_run_count = self.runs.len();
+        self.runs
+            .extend(reboots.iter().copied().map(CaseBatchRun::Case));
     }
 
-    fn block(&self, number: usize) -> Option<&RandomBlock> {
-        self.blocks.get(number.checked_sub(self.order.len())?)
+    fn has_blocks(&self) -> bool {
+        let last = self.runs[..self.base_run_count].last();
+        matches!(last, Some(CaseBatchRun::Block(_)))
     }
 
     /// Returns the case that run `number` plays, or to which its block belongs.
     fn case(&self, number: usize) -> &Case {
-        match self.block(number) {
-            Some(block) => &self.check.cases[block.case],
-            None => &self.check.cases[self.order[number]],
+        match &self.runs[number] {
+            CaseBatchRun::Case(index) => &self.check.cases[*index],
+            CaseBatchRun::Block(block) => &self.check.cases[block.case],
         }
     }
 
@@ -227,11 +261,6 @@ impl CaseBatch {
         }
     }
 
-    /// See [`Check::set_reboots`]. It changes neither the runs nor the ID of the batch.
-    pub const fn set_reboots(&mut self, rule: RebootRule) {
-        self.check.set_reboots(rule);
-    }
-
     /// Returns the prepared check whose cases this batch runs.
     pub const fn check(&self) -> &Check {
         &self.check
@@ -259,16 +288,19 @@ impl CaseBatch {
 
     /// Puts the results of the first runs into the order of the cases.
     pub(crate) fn by_case(&self, played: &[CaseResult]) -> PlayedCases {
-        let (of_cases, of_blocks) = played.split_at(played.len().min(self.order.len()));
-        let mut results = vec![None; self.order.len()];
-        for (&case, result) in self.order.iter().zip(of_cases) {
-            results[case] = Some(result.clone());
-        }
-
         let mut check = self.check.clone();
-        for (block, block_result) in self.blocks.iter().zip(of_blocks) {
+        let mut results = vec![None; check.cases.len()];
+        for (run, run_result) in self.runs.iter().zip(played) {
+            let block = match run {
+                CaseBatchRun::Case(index) => {
+                    results[*index] = Some(run_result.clone());
+                    continue;
+                }
+                CaseBatchRun::Block(block) => block,
+            };
+
             let result = results[block.case].as_mut().expect("cases precede blocks");
-            let has_worse_finding = result.add_block(block_result);
+            let has_worse_finding = result.add_block(run_result);
             if has_worse_finding && let Some(draws) = &mut check.draws {
                 draws
                     .random
@@ -276,7 +308,14 @@ impl CaseBatch {
             }
         }
 
-        let missing_blocks = self.blocks.iter().skip(of_blocks.len());
+        let missing_blocks = self
+            .runs
+            .iter()
+            .skip(played.len())
+            .filter_map(|run| match run {
+                CaseBatchRun::Case(_) => None,
+                CaseBatchRun::Block(block) => Some(block),
+            });
         PlayedCases {
             check,
             results,
@@ -332,7 +371,11 @@ impl Batch for CaseBatch {
     }
 
     fn run_count(&self) -> usize {
-        self.order.len() + self.blocks.len()
+        self.runs.len()
+    }
+
+    fn base_run_count(&self) -> usize {
+        self.base_run_count
     }
 
     fn play(
@@ -342,19 +385,24 @@ impl Batch for CaseBatch {
         records: Option<&mut String>,
     ) -> Result<CaseResult, Invalid> {
         let case = self.case(number);
-        let result = match self.block(number) {
-            Some(block) => player.observe_block(&self.check, block),
-            None if self.blocks.is_empty() => player.observe(&self.check, case),
-            None => player.observe_up_to(&self.check, case, BLOCK_RUN_COUNT),
+        let result = match &self.runs[number] {
+            CaseBatchRun::Block(block) => player.observe_block(&self.check, block),
+            CaseBatchRun::Case(_) if self.has_blocks() => {
+                player.observe_up_to(&self.check, case, BLOCK_RUN_COUNT)
+            }
+            CaseBatchRun::Case(_) => player.observe(&self.check, case),
         };
 
         if let Some(records) = records {
+            let has_reboots = self.base_run_count < self.run_count();
             records.push_str(&to_line(&CheckRecord {
                 header: Header::of(self, number),
                 job: self.job_id(),
+                base_run_count: has_reboots.then_some(self.base_run_count),
                 case,
                 broken: self.stored(&result.broken),
                 broken_by_fewer: self.stored(&result.broken_by_fewer),
+                warned: self.stored(&result.warned),
                 findings: &result.findings,
                 draws: &result.draws,
                 uncounted: &result.uncounted,
@@ -370,6 +418,7 @@ impl Batch for CaseBatch {
             faults,
             broken,
             broken_by_fewer,
+            warned,
             findings,
             mut draws,
             uncounted,
@@ -388,8 +437,17 @@ impl Batch for CaseBatch {
             ));
         }
 
+        // The ID of a batch does not say whether its reboots only warn, so this check decides that.
+        let violations = [self.restored(broken)?, self.restored(warned)?].concat();
+        let (broken, warned) = if self.check.only_warns(self.case(run)) {
+            (Vec::new(), violations)
+        } else {
+            (violations, Vec::new())
+        };
+
         Ok(CaseResult {
-            broken: self.restored(broken)?,
+            broken,
+            warned,
             broken_by_fewer: self.restored(broken_by_fewer)?,
             findings,
             draws,

@@ -11,7 +11,7 @@ use crate::run::scenario::{Action, ParsedScenario};
 use crate::state::message::listed;
 use crate::tools::batch::from_line;
 use crate::tools::explore::requirements::baseline::{BaselineRun, FaultMoment};
-use crate::tools::explore::requirements::fault::{Case, Mishap, Target, TimedFault};
+use crate::tools::explore::requirements::fault::{Case, Kind, Mishap, Target, TimedFault};
 use crate::tools::explore::requirements::unrelated::Unrelated;
 use crate::tools::explore::scheduler::draws::permuted_index;
 use crate::tools::explore::scheduler::random::pick;
@@ -84,18 +84,17 @@ struct FaultCandidate<'s> {
 impl FaultCandidate<'_> {
     /// Returns a fault of each kind that the search has for this candidate.
     fn faults(&self, at_ns: SimTime, search: &Search) -> impl Iterator<Item = TimedFault> {
-        let until_ns = match self.target {
-            Target::Task => at_ns,
-            Target::Node | Target::Zone => at_ns + search.lasting_ns,
-        };
-        let kinds = search.kinds.iter().filter(|it| it.target() == self.target);
-        kinds.map(move |&kind| TimedFault {
-            at_ns,
-            until_ns,
-            mishap: Mishap {
+        // The reboots are listed apart, after all other cases.
+        let kinds = search
+            .kinds
+            .iter()
+            .filter(|&&kind| kind.target() == self.target && kind != Kind::Reboot);
+        kinds.map(move |&kind| {
+            let mishap = Mishap {
                 kind,
                 subject: self.subject.to_owned(),
-            },
+            };
+            TimedFault::new(mishap, at_ns, search.lasting_ns)
         })
     }
 }
@@ -127,7 +126,10 @@ impl SingleFaults {
 
             let mut has_spared = false;
             for candidate in fault_candidates(scenario, domains, moment) {
-                let is_busy = candidate.nodes.iter().any(|it| busy_nodes.contains(&it));
+                let is_busy = candidate
+                    .nodes
+                    .iter()
+                    .any(|it| busy_nodes.contains(it.as_str()));
                 let mut candidate_faults = candidate.faults(moment.at, search);
                 if !is_busy {
                     faults.extend(candidate_faults);
@@ -165,12 +167,22 @@ fn describe_spared(subjects: FlatSet<&str>, spared_count: usize, moment_count: u
 pub(super) fn nodes_with_commands(
     scenario: &ParsedScenario,
     period: RangeInclusive<SimTime>,
-) -> FlatSet<&String> {
-    let nodes = scenario.steps.iter().filter_map(|step| match &step.action {
-        Action::Run { on, .. } if period.contains(&step.at) => Some(on),
-        _ => None,
-    });
-    nodes.collect()
+) -> FlatSet<&str> {
+    let steps = scenario.steps.iter().filter(|it| period.contains(&it.at));
+    steps
+        .filter_map(|step| command_node(scenario, &step.action))
+        .collect()
+}
+
+/// Returns the node on which an action runs a command, if all nodes are up.
+pub(super) fn command_node<'s>(
+    scenario: &'s ParsedScenario,
+    action: &'s Action,
+) -> Option<&'s str> {
+    match action.command() {
+        Some((on, _)) => Some(on),
+        None => action.manager_line().map(|_| scenario.first_manager()),
+    }
 }
 
 /// Returns the nodes, the zones and then the tasks that can fail at a moment.

@@ -8,12 +8,12 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::appended::{self, AppendedCases};
 use super::cases::{CaseList, SingleFaults, cases, estimate_case_counts};
 use super::client_groups::ClientGroups;
 use super::clients::{self, GeneratedClients};
 use super::lanes::CaseLanes;
 use super::player::CheckPlayer;
-use super::reboots::RebootRule;
 use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
@@ -40,11 +40,11 @@ use crate::tools::explore::scheduler::{draws, listing};
 /// The faults to try, and the limits of the search.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Search {
-    /// The kinds of faults.
+    /// The kinds of faults. By default, [`Kind::Reboot`] is not among them.
     pub kinds: Vec<Kind>,
     /// The maximum number of faults in a run.
     pub fault_count_max: usize,
-    /// How long each fault lasts.
+    /// How long each fault lasts until its repair. A node that reboots is back at once.
     pub lasting_ns: u64,
     /// The maximum number of moments at which each fault is tried.
     pub moment_count_max: usize,
@@ -56,6 +56,14 @@ pub struct Search {
     pub seed_count: u64,
     /// Whether only the scenario's own expectations count.
     pub only_expected: bool,
+    /// The number of random runs in all, on top of `run_count_max`. With `None`, each failure gets
+    /// 20 as far as that limit allows.
+    #[serde(skip)]
+    pub random_run_count: Option<usize>,
+    /// Whether the nodes also reboot if `kinds` lacks that, once the swarm has settled. What such a
+    /// reboot does is a warning, as in `swarmlab check` without `--kind`.
+    #[serde(skip)]
+    pub warns_of_reboots: bool,
 }
 
 impl Default for Search {
@@ -68,6 +76,8 @@ impl Default for Search {
             run_count_max: 1000,
             seed_count: 1,
             only_expected: false,
+            random_run_count: None,
+            warns_of_reboots: false,
         }
     }
 }
@@ -83,14 +93,15 @@ pub struct Check {
     pub(crate) user_scenario: ParsedScenario,
     /// The faults to try, and the limits of the search.
     pub(crate) search: Search,
-    pub(crate) reboots: RebootRule,
     /// The state for enumerating ties and timings. None if the seeds decide them instead.
     pub(crate) draws: Option<CaseLanes>,
     pub(crate) requirements: Vec<MonitoredRequirement>,
     /// The problems of the scenario without any fault.
     pub(crate) problems: Vec<Problem>,
     pub(crate) cases: Vec<Case>,
-    /// The number of possible runs with one fault; the cases may be a sample of them.
+    pub(super) appended: AppendedCases,
+    /// The number of possible runs with one fault that is no reboot. The cases may be a sample of
+    /// them.
     pub(crate) single_count: usize,
     pub(super) moments: CheckMoments,
     pub(crate) unrelated: Unrelated,
@@ -146,6 +157,8 @@ pub struct CaseResult {
     /// The violations that some of the faults cause too. They count only for a requirement that no
     /// case violates otherwise.
     pub(crate) broken_by_fewer: Violations,
+    /// The violations of a case that only warns. They are not in `broken`.
+    pub(crate) warned: Violations,
     /// The findings that are new or worse compared with the run without faults. None if the run was
     /// not observed.
     pub findings: Option<Vec<SwarmFinding>>,
@@ -338,24 +351,7 @@ impl Check {
         options: &RunOptions,
         search: &Search,
     ) -> Result<Self, Diagnostics> {
-        Self::prepare_with_random_runs(scenario, options, search, None)
-    }
-
-    /// Like [`Self::prepare`], but with `random_run_count` random runs in all, on top of the limit
-    /// of the search. With `None`, each failure gets 20 as far as that limit allows.
-    pub fn prepare_with_random_runs(
-        scenario: &ParsedScenario,
-        options: &RunOptions,
-        search: &Search,
-        random_run_count: Option<usize>,
-    ) -> Result<Self, Diagnostics> {
-        let mut check = Self::begin(
-            scenario,
-            options,
-            search,
-            CaseList::Current,
-            random_run_count,
-        )?;
+        let mut check = Self::begin(scenario, options, search, CaseList::Current)?;
         check.list(&|_, _| true);
         Ok(check)
     }
@@ -380,22 +376,30 @@ impl Check {
         options: &RunOptions,
         search: &Search,
         list: CaseList,
-        random_run_count: Option<usize>,
     ) -> Result<Self, Diagnostics> {
         let baseline = CheckBaseline::play(original, options, search, list)?;
         let singles = SingleFaults::new(&baseline.scenario, &baseline.run, search, list);
+        let reboots = appended::reboots(&baseline.scenario, &baseline.run, search);
 
         let (case_count, listed_count) = estimate_case_counts(&singles.faults, search);
-        let run_count = case_count.saturating_add(random_run_count.unwrap_or(0) as u64);
+        let run_count = case_count.saturating_add(search.random_run_count.unwrap_or(0) as u64);
         listing::check_size(run_count, listed_count, options.budget)?;
 
         let mut check = Self::without_cases(original, options, search, list, baseline, &singles)?;
+        let seeds = check.seeds();
+        check.appended = AppendedCases::new(&reboots, &seeds, search);
+        if singles.faults.is_empty() {
+            check.moments.with_fault = moments_of(&reboots);
+            check.moments.with_fault.reverse();
+        }
+
         let enumerates_choices = list == CaseList::Current
             && symmetry::enumerates_choices(original, options, search.seed_count);
         if enumerates_choices {
-            check.start_scheduler(&singles.faults, random_run_count);
+            check.start_scheduler(&singles.faults);
         } else {
-            check.cases = check.seeded_cases(&singles.faults);
+            check.cases = cases(&singles.faults, &seeds, search, list, &check.unrelated);
+            check.append_cases();
         }
         Ok(check)
     }
@@ -426,13 +430,13 @@ impl Check {
             options: case_options(options, &user_scenario, search),
             user_scenario,
             search: search.clone(),
-            reboots: RebootRule::Skip,
             list,
             requirements,
             unrelated,
             clients: clients.groups,
 
             cases: Vec::new(),
+            appended: AppendedCases::default(),
             draws: None,
             moments: CheckMoments::new(&run, singles),
             single_count: singles.faults.len().saturating_mul(seed_count(search)),
@@ -446,14 +450,13 @@ impl Check {
         })
     }
 
-    /// Returns the cases of a check whose seeds decide ties and timing.
-    fn seeded_cases(&self, single_faults: &[TimedFault]) -> Vec<Case> {
+    /// Returns the seeds of the cases.
+    fn seeds(&self) -> Vec<u64> {
         let search = &self.search;
         let first_seed = self.options.seed.unwrap_or(self.scenario.seed);
-        let seeds: Vec<u64> = (0..seed_count(search).min(search.run_count_max))
+        (0..seed_count(search).min(search.run_count_max))
             .map(|number| first_seed.wrapping_add(number as u64))
-            .collect();
-        cases(single_faults, &seeds, search, self.list, &self.unrelated)
+            .collect()
     }
 
     /// Returns the time of the latest single failure, at which the cluster is taken to be idle.
@@ -497,15 +500,10 @@ impl Check {
     }
 
     fn without_case(&self) -> impl Iterator<Item = &MonitoredRequirement> {
-        // Reboots that only warn cannot fail a requirement, so they are no test of it.
-        let reboot_moments = match self.reboots {
-            RebootRule::Fail => self.reboot_moments(),
-            RebootRule::Skip | RebootRule::Warn => Vec::new(),
-        };
+        let cases = self.failing_cases();
         self.requirements.iter().filter(move |monitored| {
             self.search.fault_count_max > 0
-                && !self.cases.iter().any(|case| monitored.is_tested_by(case))
-                && !reboot_moments.iter().any(|&at| monitored.applies_at(at))
+                && !cases.iter().any(|case| monitored.is_tested_by(case))
         })
     }
 
@@ -599,10 +597,14 @@ impl Check {
         })
     }
 
-    /// The numbers of the cases in the order that is fastest for a [`CheckPlayer`].
+    /// The numbers of the cases in the order that is fastest for a [`CheckPlayer`]. The reboots
+    /// come last.
     pub fn play_order(&self) -> Vec<usize> {
         let mut order: Vec<usize> = (0..self.cases.len()).collect();
-        order.order_by_key(|&number| (self.cases[number].seed, self.cases[number].first_at()));
+        order.order_by_key(|&number| {
+            let case = &self.cases[number];
+            (case.has_reboot(), case.seed, case.first_at())
+        });
         order
     }
 
@@ -627,16 +629,8 @@ impl Check {
     /// Returns the scenario's fixed end, if it has one, postponed as needed to leave time for
     /// recovery from the faults.
     fn until(&self, case: &Case) -> Option<SimTime> {
-        self.until_after(case.faults.iter().map(|fault| fault.until_ns))
-    }
-
-    /// Like [`Self::until`], for failures that end at the times of `repairs`.
-    pub(super) fn until_after(
-        &self,
-        repairs: impl IntoIterator<Item = SimTime>,
-    ) -> Option<SimTime> {
         let until = self.options.until.or(self.scenario.until)?;
-        let recoveries = repairs.into_iter().map(|at| at + RECOVERY_NS);
+        let recoveries = case.faults.iter().map(|it| it.until_ns + RECOVERY_NS);
         Some(recoveries.fold(until, SimTime::max))
     }
 
@@ -693,16 +687,13 @@ impl Check {
     pub(crate) fn finish(&self, run: &mut Simulation, case: &Case) -> End {
         let mut steps: Vec<Step> = case.faults.iter().flat_map(TimedFault::steps).collect();
         steps.order_by_key(|step| step.at);
-        self.finish_with(run, steps, self.until(case))
-    }
 
-    /// Adds the steps of a failure, and runs to the end.
-    pub(super) fn finish_with(
-        &self,
-        run: &mut Simulation,
-        steps: Vec<Step>,
-        until: Option<SimTime>,
-    ) -> End {
+        // A reboot may get only one run, which should be the one that can end a server for good.
+        if let Some(explorer) = run.explorer() {
+            explorer.leaves_containers_first = case.has_reboot();
+        }
+
+        let until = self.until(case);
         run.add_steps(steps, until);
 
         if let Some(restart_loops) = &self.restart_loops {

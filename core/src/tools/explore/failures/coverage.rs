@@ -1,13 +1,13 @@
 //! Decides whether the directed runs of a check have tried every choice, or a sample.
 
 use super::check::{CaseResult, Check};
-use super::reboots::RebootRule;
 use crate::base::time::SimTime;
 use crate::run::report::certainty::grouped;
 use crate::run::report::verdict::Certainty;
 use crate::run::scenario::Claim;
 use crate::run::simulation::ToleranceDoubt;
 use crate::tools::explore::requirements::coverage::{CoverageGap, SearchEvidence};
+use crate::tools::explore::requirements::fault::Kind;
 use crate::tools::explore::requirements::moments::seconds_before;
 use crate::tools::explore::requirements::symmetry;
 
@@ -55,14 +55,15 @@ impl Check {
         (0..self.requirements.len()).any(|it| self.has_later_step(it) || self.lacks_moments(it))
     }
 
-    /// Whether reboots can break a requirement. They only get random runs.
+    /// Whether reboots can break a requirement. They get too few runs to try every choice.
     fn samples_reboots(&self) -> bool {
-        self.reboots == RebootRule::Fail
+        self.search.fault_count_max > 0 && self.search.kinds.contains(&Kind::Reboot)
     }
 
-    /// Whether the check has every failure at the chosen moments.
+    /// Whether the check has every failure at the chosen moments, apart from reboots.
     fn has_all_failures(&self) -> bool {
-        let tried_count = self.cases.iter().filter(|it| it.faults.len() == 1).count();
+        let singles = self.cases.iter().filter(|it| it.faults.len() == 1);
+        let tried_count = singles.filter(|it| !it.has_reboot()).count();
         match self.search.fault_count_max {
             0 => true,
             1 => tried_count == self.single_count,

@@ -206,17 +206,13 @@ impl Check {
 
     /// Ranks the cases, and starts the scheduler that shares the runs among them. The caller then
     /// has to play the [turns](Self::turns), after which the list of cases is final.
-    pub(crate) fn start_scheduler(
-        &mut self,
-        single_faults: &[TimedFault],
-        random_count: Option<usize>,
-    ) {
+    pub(crate) fn start_scheduler(&mut self, single_faults: &[TimedFault]) {
         let single_faults = if self.search.fault_count_max > 0 {
             single_faults
         } else {
             &[]
         };
-        let random = RandomCases::new(self, single_faults, random_count);
+        let random = RandomCases::new(self, single_faults);
         let (cases, lanes): (Vec<Case>, Vec<Lane>) = self.ranked(single_faults).into_iter().unzip();
 
         // The scheduler gets the runs that are not reserved for random ones. Until `lift_limit`, a
@@ -317,6 +313,7 @@ impl Check {
             left_count = left_count.max(RANDOM_RUNS_PER_REPEAT * self.repeat_count);
         }
         draws.random.share(&self.cases, left_count);
+        self.append_cases();
     }
 
     /// Returns the numbers of the turns that must be played before the cases are listed. None once
@@ -369,12 +366,9 @@ impl Check {
     /// this one to try them all.
     pub(crate) fn begin_with_fix(&self, scenario: &ParsedScenario) -> Result<Self, Diagnostics> {
         let options = self.options.budget.into();
-        let draws = self.draws.as_ref();
-        let asked = draws.and_then(|it| it.random.budget.asked);
-        let mut check = Self::begin(scenario, &options, &self.search, CaseList::Current, asked)?;
-        check.reboots = self.reboots;
+        let mut check = Self::begin(scenario, &options, &self.search, CaseList::Current)?;
 
-        if let Some(draws) = draws
+        if let Some(draws) = &self.draws
             && draws.finish_count.is_some()
         {
             check.lift_limit(2 * draws.scheduler.spent_count());

@@ -3,8 +3,9 @@
 //! `check` prepares the search, with the generated `clients`, and `cases` lists its faults. `lanes`
 //! ranks these for the scheduler, and `random_runs` adds the random ones. A `player` runs a case
 //! from each of the `initial_states`, `batch` numbers the cases, and `runner` plays them again for
-//! the conclusion. `reboots` has further runs, which follow the cases.
+//! the conclusion. `appended` lists the reboots, which follow the other cases.
 
+mod appended;
 pub(crate) mod batch;
 pub(crate) mod cases;
 pub(crate) mod check;
@@ -15,5 +16,4 @@ pub(crate) mod initial_states;
 pub(crate) mod lanes;
 pub(crate) mod player;
 pub(crate) mod random_runs;
-pub(crate) mod reboots;
 pub(crate) mod runner;

@@ -62,11 +62,11 @@ pub(crate) enum CaseDraw {
 /// A finished run of a case.
 pub(crate) struct CaseRun<'c> {
     pub(crate) run: Simulation,
-    pub(super) end: End,
+    end: End,
     /// The seed and the faults of the run. Those of a random run differ from those of its case.
-    pub(super) case: &'c Case,
-    pub(super) draw: CaseDraw,
-    pub(super) excused: &'c [usize],
+    case: &'c Case,
+    draw: CaseDraw,
+    excused: &'c [usize],
 }
 
 /// Receives each finished run of a case. Returns true to get the next one.
@@ -192,6 +192,7 @@ impl CaseProgress {
         CaseResult {
             broken,
             broken_by_fewer: Vec::new(),
+            warned: Vec::new(),
             findings: Some(findings),
             draws: check.draws.is_some().then_some(draws),
             uncounted,
@@ -346,7 +347,7 @@ impl Check {
 
     /// Returns the requirements that `run` goes on to miss even without faults, only because of the
     /// ties and timing of its seed. The user's own expectations are never excused.
-    pub(super) fn excused_from(&self, run: &Simulation, seed: u64) -> Vec<usize> {
+    fn excused_from(&self, run: &Simulation, seed: u64) -> Vec<usize> {
         if self.search.only_expected {
             return Vec::new();
         }
@@ -357,9 +358,11 @@ impl Check {
 
     /// Returns the number of directed runs that a case gets.
     fn draw_count(&self, case: &Case) -> usize {
-        self.draws
-            .as_ref()
-            .map_or(1, |it| it.draw_count(case).max(1))
+        let Some(draws) = &self.draws else {
+            return 1;
+        };
+        let appended_count = self.appended.draw_count(case);
+        appended_count.unwrap_or_else(|| draws.draw_count(case).max(1))
     }
 }
 
@@ -414,6 +417,9 @@ impl CheckPlayer {
         let mut result = progress.into_result(check);
         if case.faults.len() > 1 {
             self.set_aside_broken_by_fewer(check, case, count, &mut result);
+        }
+        if check.only_warns(case) {
+            result.warned = std::mem::take(&mut result.broken);
         }
         result
     }

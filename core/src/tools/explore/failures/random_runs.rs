@@ -5,6 +5,7 @@
 
 use std::ops::Range;
 
+use super::cases::command_node;
 use super::check::Check;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::rng::Stream;
@@ -75,8 +76,8 @@ fn best_moments<'f>(
 }
 
 /// Whether a step runs a command on a node that the failure may hit.
-fn may_run_on_failed_node(step: &Step, failure: &Mishap) -> bool {
-    let Some((on, _)) = step.action.command() else {
+fn may_run_on_failed_node(check: &Check, step: &Step, failure: &Mishap) -> bool {
+    let Some(on) = command_node(&check.scenario, &step.action) else {
         return false;
     };
     on == failure.subject || failure.kind.target() == Target::Zone
@@ -95,7 +96,7 @@ fn move_to_random_time(fault: &mut TimedFault, moments: &[SimTime], check: &Chec
     // A listed moment has no such command before its repair, so only the added time can have one.
     let lasting_ns = fault.until_ns.since(fault.at_ns);
     let meets_command = check.scenario.steps.iter().any(|step| {
-        may_run_on_failed_node(step, &fault.mishap)
+        may_run_on_failed_node(check, step, &fault.mishap)
             && from + lasting_ns < step.at
             && step.at <= at + lasting_ns
     });
@@ -104,7 +105,7 @@ fn move_to_random_time(fault: &mut TimedFault, moments: &[SimTime], check: &Chec
 }
 
 impl RandomCases {
-    pub(crate) fn new(check: &Check, single_faults: &[TimedFault], asked: Option<usize>) -> Self {
+    pub(crate) fn new(check: &Check, single_faults: &[TimedFault]) -> Self {
         let set_up = RandomCaseSubject {
             tier: SubjectTier::Single,
             moments: vec![SimTime::ZERO],
@@ -126,6 +127,7 @@ impl RandomCases {
             subjects.len()
         };
         let run_count = check.search.run_count_max;
+        let asked = check.search.random_run_count;
         Self {
             budget: RandomBudget::new(asked, subjects.len(), first_count, run_count),
             subjects,
@@ -171,6 +173,11 @@ impl RandomCases {
                 Some((owner.clone(), count))
             })
             .collect();
+    }
+
+    /// Gives random runs to a case that has no share. Its failure keeps its time in them.
+    pub(super) fn set_count(&mut self, case: &Case, count: usize) {
+        self.counts.insert(case.clone(), count);
     }
 
     /// Returns the number of random runs that belong to a case.
@@ -230,7 +237,7 @@ impl RandomCases {
         let Some(RandomCaseSubject { moments, .. }) =
             self.subjects.get(&Some(fault.mishap.clone()))
         else {
-            return (case, SimTime::ZERO);
+            return (case, owner.first_at());
         };
 
         move_to_random_time(fault, moments, check, case.seed);

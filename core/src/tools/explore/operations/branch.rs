@@ -398,14 +398,8 @@ impl BusyBranch<'_> {
         };
         let (at_ns, delay_permille) = delayed.unwrap_or((earliest, 0));
 
-        let mut fault = TimedFault {
-            at_ns,
-            until_ns: at_ns,
-            mishap: failure,
-        };
-        // A failed task needs no repair, but a node or a zone stays down for a while.
+        let fault = TimedFault::new(failure, at_ns, self.space.search.lasting_ns);
         if fault.mishap.kind.target() != Target::Task {
-            fault.until_ns = at_ns + self.space.search.lasting_ns;
             let nodes = nodes_named(self.branch.run.swarm(), &fault.mishap.subject);
             self.struck.extend(nodes.map(|node| node.id));
         }

@@ -239,11 +239,11 @@ pub(crate) fn check_subject(
         // The subject of `run` is a command line, which can be anything.
         OperationKind::Run => return Ok(()),
         OperationKind::Overlap => {
-            let parts = Operation::parse_parts(subject)?;
-            for part in &parts {
+            operation.check_overlap()?;
+            for part in operation.parts() {
                 check_subject(swarm, scenario, part)?;
             }
-            return overlaps::check_parts(swarm, &parts);
+            return overlaps::check_parts(swarm, operation.parts());
         }
         OperationKind::Maintain
         | OperationKind::Outage

@@ -51,13 +51,13 @@ pub(crate) fn describe(omitted: &[OmittedOperation]) -> Vec<String> {
 
     let mut texts = Vec::new();
     for ((kind, reason), group) in groups {
-        let subjects: Vec<&String> = group.iter().map(|it| &it.operation.subject).collect();
+        let subjects: Vec<String> = group.iter().map(|it| it.operation.operand_text()).collect();
         let services: FlatSet<&String> = group.iter().flat_map(|it| &it.service).collect();
         let services: Vec<&String> = services.into_iter().collect();
 
-        let operations = Operation::new(kind, &listed(&subjects));
+        let operations = format!("{} {}", kind.as_str(), listed(&subjects));
         let why = describe_reason(reason, kind, &listed(&services));
-        texts.push(format!("{operations} ({why})"));
+        texts.push(format!("{} ({why})", operations.trim_end()));
     }
     texts
 }

@@ -58,7 +58,7 @@ pub(crate) fn perform(
             operator.note_repair();
         }
         OperationKind::Overlap => {
-            let begun = begin_together(operator, &operation.parts());
+            let begun = begin_together(operator, operation.parts());
             lost_nodes.extend(begun.iter().flat_map(BegunPart::lost_nodes));
             has_settled = end_in_turn(operator, &begun, lasting_ns, patience);
         }

@@ -1,4 +1,4 @@
-//! The faults that `check` injects: each begins, lasts for a while, and is reverted.
+//! The faults that `check` injects: most begin, last for a while, and are reverted.
 //!
 //! Left out: faults that are never reverted (`plan` shows the loss of each node), slow links and
 //! lost disks. The end of a partition heals the whole network, as the step `heal` does.
@@ -6,7 +6,7 @@
 use std::cmp::Ordering;
 use std::fmt;
 
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 use crate::base::collections::StableSort as _;
 use crate::base::time::SimTime;
@@ -14,64 +14,6 @@ use crate::run::scenario::Step;
 use crate::state::message::{AnyOf, Message};
 
 pub use crate::run::scenario::{FaultKind as Kind, FaultTarget as Target};
-
-/// A kind of failure, as `--kind` names it. Unlike [`Kind`], it can get further variants.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
-pub enum FailureKind {
-    /// A fault that the cases of a check inject.
-    Fault(Kind),
-    /// A node shuts down its engine, and starts again at once.
-    Reboot,
-}
-
-impl FailureKind {
-    /// Returns all kinds.
-    pub fn all() -> impl Iterator<Item = Self> {
-        let faults = Kind::ALL.iter().copied().map(Self::Fault);
-        faults.chain([Self::Reboot])
-    }
-
-    /// Returns the words for this kind: first the one that reports use, then the other spellings.
-    pub fn words(self) -> Vec<&'static str> {
-        match self {
-            Self::Fault(kind) => kind.words(),
-            Self::Reboot => vec!["reboot"],
-        }
-    }
-
-    /// Returns the word that reports use for this kind.
-    pub(crate) fn word(self) -> &'static str {
-        self.words()[0]
-    }
-
-    /// Finds a kind by any of its [words](Self::words).
-    pub fn named(word: &str) -> Option<Self> {
-        Self::all().find(|kind| kind.words().contains(&word))
-    }
-
-    /// Returns the description for the program's help.
-    pub fn help(self) -> String {
-        match self {
-            Self::Fault(kind) => kind.help(),
-            Self::Reboot => "A node reboots".to_owned(),
-        }
-    }
-
-    /// Returns the kind of fault, if a [`Search`](crate::tools::explore::check::Search) can name it.
-    pub const fn fault(self) -> Option<Kind> {
-        match self {
-            Self::Fault(kind) => Some(kind),
-            Self::Reboot => None,
-        }
-    }
-}
-
-impl Serialize for FailureKind {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(self.word())
-    }
-}
 
 /// A fault that lasts for a while.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -116,6 +58,10 @@ impl Case {
         }
     }
 
+    pub(crate) fn has_reboot(&self) -> bool {
+        self.faults.iter().any(|it| it.mishap.kind == Kind::Reboot)
+    }
+
     /// Returns the time of the first fault, or the start of the run if there is none.
     pub(crate) fn first_at(&self) -> SimTime {
         self.faults.first().map_or(SimTime::ZERO, |it| it.at_ns)
@@ -144,9 +90,23 @@ impl Case {
 }
 
 impl TimedFault {
-    /// Returns when the fault is reverted. None for the failure of a task, which needs no repair.
+    /// Returns a fault that strikes at `at_ns`. If it needs a repair, that is `lasting_ns` later.
+    pub(crate) fn new(mishap: Mishap, at_ns: SimTime, lasting_ns: u64) -> Self {
+        let until_ns = if mishap.kind.needs_repair() {
+            at_ns + lasting_ns
+        } else {
+            at_ns
+        };
+        Self {
+            at_ns,
+            until_ns,
+            mishap,
+        }
+    }
+
+    /// Returns when the fault is reverted. None for one that needs no repair, such as a reboot.
     pub(crate) fn repaired_at(&self) -> Option<SimTime> {
-        (self.mishap.kind.target() != Target::Task).then_some(self.until_ns)
+        self.mishap.kind.needs_repair().then_some(self.until_ns)
     }
 
     /// The steps of a scenario that inject the fault and revert it.

@@ -9,9 +9,7 @@ use std::sync::Arc;
 use super::unrelated::Unrelated;
 use crate::base::collections::FlatSet;
 use crate::docker::cli::Invocation;
-use crate::run::scenario::{
-    Action, Claim, NodeSetup, ParsedScenario, PlacementClaim, PlayedAction, Step,
-};
+use crate::run::scenario::{Action, Claim, NodeSetup, ParsedScenario, PlacementClaim, Step};
 use crate::run::simulation::RunOptions;
 use crate::shell::{Call, Line, UNKNOWN};
 use crate::state::chance::Symmetry;
@@ -168,6 +166,9 @@ impl ScenarioMentions {
 
             match &step.action {
                 Action::Run { on, .. } => texts.push(on.clone()),
+                Action::Drain { .. } | Action::Activate { .. } => {
+                    texts.push(scenario.first_manager().to_owned());
+                }
                 Action::Kill { .. } | Action::Unhealthy { .. } => self.names_slots = true,
                 _ => {}
             }
@@ -282,8 +283,8 @@ pub(crate) fn find(
 fn images_matter(scenario: &ParsedScenario) -> bool {
     let is_of_registry = |step: &Step| {
         matches!(
-            PlayedAction::from(&step.action),
-            PlayedAction::RegistryAction(_)
+            step.action,
+            Action::StopRegistry { .. } | Action::StartRegistry { .. }
         )
     };
     scenario.images.values().any(|it| it.size.is_some())

@@ -83,7 +83,7 @@ impl RandomBudget {
 
 /// Returns how many of `total` runs the subject at `position` gets. The first subjects share the
 /// remainder.
-const fn even_share(total: usize, subject_count: usize, position: usize) -> usize {
+pub(crate) const fn even_share(total: usize, subject_count: usize, position: usize) -> usize {
     let share = total / subject_count;
     if position < total % subject_count {
         share + 1

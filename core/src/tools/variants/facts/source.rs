@@ -156,7 +156,9 @@ impl<'r> FactSource<'r> {
         let waiting: FlatSet<_> = run.waiting_lines().map(|(_, line)| line.trim()).collect();
 
         for step in &self.scenario.steps {
-            let Some((_, line)) = step.action.command() else {
+            let manager_line = step.action.manager_line();
+            let own_line = step.action.command().map(|(_, line)| line);
+            let Some(line) = own_line.or(manager_line.as_deref()) else {
                 continue;
             };
             let line = line.trim();

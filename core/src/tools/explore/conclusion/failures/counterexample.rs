@@ -105,8 +105,27 @@ impl Findings {
         let mut origins = self.origins.iter();
         match origins.find(|it| it.reported.message == finding.message) {
             Some(origin) => Some(self.scenario_with(origin.run, &origin.observed)),
-            None => self.reboot_reproducing(finding),
+            None if finding.only_warns => {
+                let mut requirements = self.check.requirements.iter();
+                let index = requirements.position(|it| it.requirement.is_reported_as(finding))?;
+                self.kept_for_warning(index)
+            }
+            None => None,
         }
+    }
+
+    /// Returns a scenario that breaks the requirement with this index, if the verdict has a warning
+    /// about that.
+    pub(crate) fn kept_for_warning(&self, requirement: usize) -> Option<ParsedScenario> {
+        self.kept_of_case(*self.warned_cases.get(&requirement)?, requirement)
+    }
+
+    /// Returns a scenario that repeats the first run of a case which breaks a requirement.
+    fn kept_of_case(&self, case: usize, requirement: usize) -> Option<ParsedScenario> {
+        let mut runner = CaseRunner::new(&self.check, CheckPlayer::default(), None);
+        let recipe = runner.first_violating_run(&self.check.cases[case], requirement)?;
+        let recipe = recipe.reduced(&mut runner, requirement);
+        Some(self.scenario_of(&recipe, requirement))
     }
 
     /// Returns a scenario that repeats the run of a case in which a finding has this message.
@@ -139,7 +158,7 @@ impl Findings {
                 scenario.steps.order_by_key(|step| step.at);
                 Some(scenario)
             }
-            HarmSource::Reboot(reboot) => Some(self.kept_reboot(*reboot, None)),
+            HarmSource::Warning { case, requirement } => self.kept_of_case(*case, *requirement),
         }
     }
 

@@ -1,14 +1,19 @@
 //! The findings of `check` as a document.
 
-use super::findings::Findings;
+use super::findings::{Findings, ZONE_BOUND};
 use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::plural::counted;
+use crate::base::units::Duration;
 use crate::run::report::document::{Document, DocumentPart, ListItem, Rating};
 use crate::run::report::finding::RatedFinding;
 use crate::run::report::problems::{Problem, ProblemSeverity};
 use crate::tools::explore::conclusion::overview::{SearchOverview, push_list};
 use crate::tools::explore::conclusion::report::{Extent, RequirementResult, test_cases};
 use crate::tools::explore::failures::check::Search;
-use crate::tools::explore::requirements::fault::Kind;
+use crate::tools::explore::requirements::fault::{Kind, Target};
+
+/// What a report says of reboots, which `--lasting` does not prolong.
+pub(crate) const REBOOT_BOUND: &str = "A node that reboots is back at once.";
 
 /// The findings as a document. `file` is the path of the scenario.
 pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
@@ -42,6 +47,49 @@ impl Findings {
             ..Document::default()
         });
         overview.document(details, extent)
+    }
+
+    /// Says which failures were tried, so that a report states what it covers.
+    pub(crate) fn bounds(&self) -> String {
+        let failures = self.check.failing_cases().iter().flat_map(|it| &it.faults);
+        let kinds: FlatSet<Kind> = failures.map(|it| it.mishap.kind).collect();
+
+        let mut sentences = Vec::new();
+        if self.runs.len() > 1 {
+            sentences.push(self.describe_failures(&kinds));
+        }
+        if kinds.contains(&Kind::Reboot) {
+            sentences.push(REBOOT_BOUND.to_owned());
+        } else if self.reboot_count > 0 {
+            let runs = counted(self.reboot_count, "further run");
+            sentences.push(format!("A sample of {runs} had a reboot. {REBOOT_BOUND}"));
+        }
+
+        if sentences.is_empty() {
+            return "No failure was tried.".to_owned();
+        }
+        sentences.join(" ")
+    }
+
+    /// Says how many failures of these `kinds` a run had, and how long they lasted.
+    fn describe_failures(&self, kinds: &FlatSet<Kind>) -> String {
+        let count = match self.runs.len() {
+            2 => "one failure".to_owned(),
+            length => format!("up to {} failures", length - 1),
+        };
+        let words: Vec<&str> = kinds.iter().map(|it| it.word()).collect();
+        let repair = if kinds.iter().all(|&it| it == Kind::Reboot) {
+            String::new()
+        } else {
+            format!(", repaired after {}", Duration(self.lasting_ns))
+        };
+
+        let has_zone = kinds.iter().any(|it| it.target() == Target::Zone);
+        let zone_bound = if has_zone { ZONE_BOUND } else { "" };
+        format!(
+            "Each run had {count} ({}){repair}.{zone_bound}",
+            words.join(", ")
+        )
     }
 
     /// Returns the worst failure of each broken expectation, by the ID of its finding.
@@ -100,8 +148,9 @@ impl Findings {
         let mut details: Vec<String> = rows
             .map(|row| format!("{}: {} ({})", row.what, row.cost, row.when))
             .collect();
-        let of_reboots = self.verdict.findings.iter().filter(|it| it.needs_reboot);
-        let violations = of_reboots.filter(|it| finding.promise.is_violated_by(it));
+        let findings = self.verdict.findings.iter();
+        let warnings = findings.filter(|it| it.needs_reboot && it.only_warns);
+        let violations = warnings.filter(|it| finding.promise.is_violated_by(it));
         details.extend(violations.map(|it| it.text.clone()));
 
         RequirementResult {

@@ -3,15 +3,15 @@
 use std::cell::OnceCell;
 use std::cmp::Reverse;
 use std::fmt;
+use std::ops::Range;
 
 use serde::Serialize;
 
 use super::document::document;
 use super::odds::{FailureSetIndex, FailureSetOrigin, WayOdds};
-use super::reboots::{self, RebootFinding};
 use super::remedy::CheckRemedy;
+use super::warnings;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
-use crate::base::plural::counted;
 use crate::base::units::Duration;
 use crate::run::report::document::text;
 use crate::run::report::finding::{FindingKind, SwarmFinding};
@@ -26,10 +26,9 @@ use crate::tools::explore::failures::batch::CaseBatch;
 use crate::tools::explore::failures::check::{CaseResult, Check, Violations};
 use crate::tools::explore::failures::coverage::DrawTally;
 use crate::tools::explore::failures::player::CheckPlayer;
-use crate::tools::explore::failures::reboots::RebootResult;
 use crate::tools::explore::failures::runner::CaseRunner;
 use crate::tools::explore::requirements::coverage::{self, SearchEvidence};
-use crate::tools::explore::requirements::fault::{Case, FailureKind, Kind, Mishap, Target};
+use crate::tools::explore::requirements::fault::{Case, Kind, Mishap};
 use crate::tools::explore::requirements::rating;
 use crate::tools::explore::requirements::requirement::{Cost, Requirement, why_no_requirement};
 use crate::tools::explore::requirements::tolerance::{self, UntestedTolerance};
@@ -73,7 +72,8 @@ pub struct Findings {
     /// What becomes of each service. Absent if only the scenario's expectations count.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub table: Option<ServiceTable>,
-    /// The number of runs in which a node has rebooted. `runs` does not count them.
+    /// The number of runs in which a node has rebooted. `runs` does not count those that only
+    /// warn.
     pub reboot_count: usize,
     /// Whether the check passes, with its findings and assumptions.
     pub verdict: Verdict,
@@ -84,11 +84,9 @@ pub struct Findings {
     pub(crate) origins: Vec<FindingOrigin>,
     #[serde(skip)]
     pub(crate) failure_set_origins: FlatMap<FailureSetIndex, FailureSetOrigin>,
+    /// For each requirement that a warning is about, the index of its worst case.
     #[serde(skip)]
-    pub(crate) reboots: Vec<RebootResult>,
-    /// The findings that the verdict has from the reboots.
-    #[serde(skip)]
-    pub(crate) found_by_reboots: Vec<RebootFinding>,
+    pub(crate) warned_cases: FlatMap<usize, usize>,
 }
 
 /// A requirement and the faults that violate it.
@@ -124,13 +122,19 @@ pub struct Way {
     pub worst: Case,
 }
 
-/// Returns the worst finding of each kind and subject over all runs, with the failures that led to
-/// it.
-fn worst_findings(check: &Check, results: &[CaseResult]) -> Vec<FindingOrigin> {
-    let runs: Vec<_> = results
-        .iter()
-        .map(|it| it.findings.as_deref().unwrap_or_default())
-        .collect();
+/// Returns the worst finding of each kind and subject over the cases with these indexes, with the
+/// failures that led to it.
+pub(super) fn worst_findings(
+    check: &Check,
+    results: &[CaseResult],
+    cases: Range<usize>,
+) -> Vec<FindingOrigin> {
+    // An origin names its case by the index among all.
+    let mut runs: Vec<&[SwarmFinding]> = vec![&[]; cases.end];
+    for index in cases {
+        runs[index] = results[index].findings.as_deref().unwrap_or_default();
+    }
+
     let rank = |run: usize, finding: &SwarmFinding| {
         let is_relevant = |requirement: usize| {
             let monitored = check.requirements.get(requirement);
@@ -191,7 +195,7 @@ impl CaseRarity {
 /// How many runs have no fault, how many have one, and so on.
 fn runs_by_fault_count(check: &Check) -> Vec<usize> {
     let mut runs = Vec::new();
-    for case in &check.cases {
+    for case in check.failing_cases() {
         runs.resize(runs.len().max(case.faults.len() + 1), 0);
         runs[case.faults.len()] += 1;
     }
@@ -407,6 +411,40 @@ fn rate_violations(
     check.judge(verdict, rated);
 }
 
+/// Marks the findings that no other failure than a reboot has made as severe.
+fn mark_harm_of_reboots(
+    verdict: &mut Verdict,
+    check: &Check,
+    origins: &[FindingOrigin],
+    results: &[CaseResult],
+) {
+    let cases = check.cases.iter().zip(results);
+    let others = cases.filter(|(case, _)| !case.has_reboot());
+    let of_others = others.flat_map(|(_, result)| result.findings.iter().flatten());
+
+    for origin in origins.iter().filter(|it| check.cases[it.run].has_reboot()) {
+        let reported = &origin.reported;
+        let needs_reboot = !of_others
+            .clone()
+            .any(|it| it.is_like(reported) && it.severity >= reported.severity);
+        for finding in &mut verdict.findings {
+            if finding.fails && finding.message == reported.message {
+                finding.needs_reboot = needs_reboot;
+            }
+        }
+    }
+}
+
+/// Returns the number of runs in which a node has rebooted.
+fn reboot_count(check: &Check, results: &[CaseResult]) -> usize {
+    let cases = check.cases.iter().zip(results);
+    let reboots = cases.filter(|(case, _)| case.has_reboot());
+    reboots
+        .map(|(_, result)| result.draws.as_ref())
+        .map(|draws| draws.map_or(1, |it| it.count + it.random_count))
+        .sum()
+}
+
 /// Notes in the verdict which runs were not observed and which requirements were not tested.
 fn note_untested_requirements(
     verdict: &mut Verdict,
@@ -458,12 +496,12 @@ fn note_limits_of_search(
     // `runs` is indexed by the number of faults. After an interruption, a higher `--runs` would
     // be the wrong advice.
     if let Some(&tried) = runs.get(1)
-        && tried < check.single_count
+        && tried < check.failing_single_count()
         && !is_interrupted
     {
         verdict.cut_short.push(format!(
             "only {tried} of {} single failures were tried, so raise `--runs` to try more",
-            check.single_count
+            check.failing_single_count()
         ));
     }
 
@@ -508,7 +546,9 @@ fn tally_draws(results: &[CaseResult]) -> DrawTally {
 impl Findings {
     /// Evaluates the `results` of the cases of a check. `missing` is the number of runs that an
     /// interruption has left unplayed. Odds and remedies need further runs, and are left empty.
-    pub(crate) fn new(check: Check, results: &[CaseResult], missing: usize) -> Self {
+    pub(crate) fn new(check: Check, all_results: &[CaseResult], missing: usize) -> Self {
+        // The cases that only warn test no requirement.
+        let results = &all_results[..check.failing_cases().len()];
         let (promises, failure_set_origins) = by_requirement(&check, results);
         let problems = check
             .problems
@@ -517,19 +557,16 @@ impl Findings {
             .cloned()
             .collect();
         let runs = runs_by_fault_count(&check);
-        let origins = worst_findings(&check, results);
-        let mut evidence = evidence_by_requirement(&check, &promises, results, missing);
-        let reboots = if missing == 0 {
-            check.play_reboots()
-        } else {
-            Vec::new()
-        };
+        let mut origins = worst_findings(&check, results, 0..results.len());
+        let evidence = evidence_by_requirement(&check, &promises, results, missing);
 
         // Extend the verdict on the run without faults. The certainty comes last, because it
         // depends on the rated findings, and on whether a note has marked the verdict as aborted.
         let mut verdict = check.baseline_verdict.clone();
         rate_violations(&mut verdict, &check, &promises, &origins);
-        let found_by_reboots = reboots::rate(&mut verdict, &mut evidence, &check, &reboots);
+        mark_harm_of_reboots(&mut verdict, &check, &origins, results);
+        let warned = warnings::add(&mut verdict, &check, all_results);
+        origins.extend(warned.findings);
         note_untested_requirements(&mut verdict, &check, &promises, results, missing);
         note_limits_of_search(&mut verdict, &check, &runs, results, missing);
         coverage::assign_certainty(
@@ -542,7 +579,7 @@ impl Findings {
             schema_version: SCHEMA_VERSION,
             runs,
             missing,
-            single_count: check.single_count,
+            single_count: check.failing_single_count(),
             lasting_ns: check.search.lasting_ns,
             problems,
             promises,
@@ -550,15 +587,14 @@ impl Findings {
             odds: Vec::new(),
             remedies: Vec::new(),
             table: None,
-            reboot_count: reboots.len(),
+            reboot_count: reboot_count(&check, all_results),
             verdict,
             check,
             origins,
             failure_set_origins,
-            reboots,
-            found_by_reboots,
+            warned_cases: warned.cases,
         };
-        findings.table = ServiceTable::new(&findings, results);
+        findings.table = ServiceTable::new(&findings, all_results);
         findings
     }
 
@@ -579,47 +615,12 @@ impl Findings {
                 chains::note_failed_requests(finding, ended.get_or_init(|| check.ended_baseline()));
             }
         }
-        self.explain_reboots();
     }
 
     /// Whether every run was simulated and met every requirement, and the scenario itself has no
     /// problems. A command that the cluster refuses is not a problem of the scenario.
     pub fn hold(&self) -> bool {
         self.verdict.passes
-    }
-
-    /// Says which failures were tried, so that a report states what it covers.
-    pub(crate) fn bounds(&self) -> String {
-        let failures = self.check.cases.iter().flat_map(|it| &it.faults);
-        let faults: FlatSet<Kind> = failures.map(|it| it.mishap.kind).collect();
-        let words: Vec<&str> = faults
-            .iter()
-            .map(|it| FailureKind::Fault(*it).word())
-            .collect();
-
-        let mut sentences = Vec::new();
-        if self.runs.len() > 1 {
-            let count = match self.runs.len() {
-                2 => "one failure".to_owned(),
-                length => format!("up to {} failures", length - 1),
-            };
-            let has_zone = faults.iter().any(|it| it.target() == Target::Zone);
-            sentences.push(format!(
-                "Each run had {count} ({}), repaired after {}.{}",
-                words.join(", "),
-                Duration(self.lasting_ns),
-                if has_zone { ZONE_BOUND } else { "" }
-            ));
-        }
-        if self.reboot_count > 0 {
-            let runs = counted(self.reboot_count, "further run");
-            sentences.push(format!("A sample of {runs} had a reboot."));
-        }
-
-        if sentences.is_empty() {
-            return "No failure was tried.".to_owned();
-        }
-        sentences.join(" ")
     }
 
     /// The line of the scenario that a requirement is about, if there is one.

@@ -5,6 +5,6 @@ pub(crate) mod counterexample;
 pub(crate) mod document;
 pub(crate) mod findings;
 pub(crate) mod odds;
-pub(crate) mod reboots;
 pub(crate) mod remedy;
 pub(crate) mod summary;
+mod warnings;

@@ -145,7 +145,11 @@ impl SearchSpace {
             self.search.budget,
         );
         counterexample.begins = begins;
-        counterexample.played = operations.into_iter().flat_map(Operation::parts).collect();
+        counterexample.played = operations
+            .into_iter()
+            .flat_map(Operation::parts)
+            .cloned()
+            .collect();
         counterexample
     }
 

@@ -9,9 +9,11 @@ use crate::base::time::format_duration;
 use crate::run::report::certainty::grouped;
 use crate::run::report::document::{Document, ListItem, Rating, text};
 use crate::run::scenario::OperationKind;
+use crate::run::scenario::{FaultKind, Operation};
 use crate::state::chance::Ties;
 use crate::state::message::listed;
 use crate::tools::explore::conclusion::counterexample::Counterexample;
+use crate::tools::explore::conclusion::failures::document::REBOOT_BOUND;
 use crate::tools::explore::conclusion::failures::findings::ZONE_BOUND;
 use crate::tools::explore::conclusion::report::{
     Extent, RequirementResult, SearchSummary, is_problem, rare_item,
@@ -208,6 +210,9 @@ impl SequenceFindings {
         let mut sentences = vec![self.covered(), self.describe_operations()];
         sentences.extend(self.describe_failures());
         sentences.push(format!("A node is drained or down for {lasting}."));
+        if self.fault_count_max > 0 && self.kinds.contains(&FaultKind::Reboot) {
+            sentences.push(REBOOT_BOUND.to_owned());
+        }
         sentences.extend(self.describe_ties());
         sentences.join(" ")
     }
@@ -215,11 +220,11 @@ impl SequenceFindings {
     fn describe_operations(&self) -> String {
         // Within each kind, zones come before nodes.
         let mut operations = self.operations.clone();
-        operations.order_by_key(|it| (it.kind, !it.subject.contains('=')));
+        operations.order_by_key(|it| (it.kind, !it.operand_text().contains('=')));
 
         let mut kinds = Vec::new();
         for of_kind in operations.chunk_by(|a, b| a.kind == b.kind) {
-            let subjects: Vec<&String> = of_kind.iter().map(|it| &it.subject).collect();
+            let subjects: Vec<String> = of_kind.iter().map(Operation::operand_text).collect();
             kinds.push(format!(
                 "{} {}",
                 of_kind[0].kind.as_str(),
@@ -230,7 +235,7 @@ impl SequenceFindings {
     }
 
     fn describe_failures(&self) -> Option<String> {
-        let names: Vec<&str> = self.kinds.iter().map(|it| it.words()[0]).collect();
+        let names: Vec<&str> = self.kinds.iter().map(|it| it.word()).collect();
         let kinds = names.join(", ");
         match self.fault_count_max {
             0 => None,

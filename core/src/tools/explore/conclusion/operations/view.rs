@@ -8,6 +8,7 @@ use super::remedy::RemedyTrial;
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
 use crate::run::report::verdict::{Odds, Verdict};
+use crate::run::scenario::Operation;
 use crate::run::scenario::ParsedScenario;
 use crate::state::message::Message;
 use crate::tools::batch::{Batch as _, BatchInput};
@@ -176,7 +177,7 @@ fn steps(counterexample: &Counterexample) -> Vec<StoryStepView> {
             let operation = step.operation.as_ref();
             StoryStepView {
                 kind: operation.map_or("", |it| it.kind.as_str()).to_owned(),
-                subject: operation.map(|it| it.subject.clone()).unwrap_or_default(),
+                subject: operation.map(Operation::operand_text).unwrap_or_default(),
                 at_ns,
                 placement: step.placement.clone(),
             }

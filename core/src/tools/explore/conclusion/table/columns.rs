@@ -2,7 +2,7 @@
 
 use super::FailureColumn;
 use crate::state::message::{Message, service_table as message};
-use crate::tools::explore::requirements::fault::{Case, FailureKind, Kind};
+use crate::tools::explore::requirements::fault::{Case, Kind};
 
 /// The failures that share a column, in the order of the columns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,7 +27,7 @@ impl ColumnGroup {
                 Self::Isolation
             }
             Kind::Process | Kind::Unhealthy => Self::Process,
-            Kind::Stop => Self::Shutdown,
+            Kind::Stop | Kind::Reboot => Self::Shutdown,
         }
     }
 
@@ -40,18 +40,15 @@ impl ColumnGroup {
     }
 
     /// Returns the column in which these `kinds` were tried. Its title names only those.
-    pub(super) fn column(self, kinds: Vec<FailureKind>) -> FailureColumn {
+    pub(super) fn column(self, kinds: Vec<Kind>) -> FailureColumn {
         FailureColumn {
             title: self.title(&kinds),
             kinds,
         }
     }
 
-    fn title(self, kinds: &[FailureKind]) -> Message {
-        let are_all = |faults: &[Kind]| {
-            let mut tried = kinds.iter().map(|kind| kind.fault());
-            tried.all(|fault| fault.is_some_and(|it| faults.contains(&it)))
-        };
+    fn title(self, kinds: &[Kind]) -> Message {
+        let are_all = |faults: &[Kind]| kinds.iter().all(|kind| faults.contains(kind));
 
         match self {
             Self::Nothing => message::nothing_fails(),
@@ -65,7 +62,7 @@ impl ColumnGroup {
             Self::Process if are_all(&[Kind::Process]) => message::killed(),
             Self::Process if are_all(&[Kind::Unhealthy]) => message::unhealthy(),
             Self::Process => message::killed_or_unhealthy(),
-            Self::Shutdown if kinds == [FailureKind::Reboot] => message::reboot(),
+            Self::Shutdown if are_all(&[Kind::Reboot]) => message::reboot(),
             Self::Shutdown if are_all(&[Kind::Stop]) => message::engine_stops(),
             Self::Shutdown => message::reboot_or_stop(),
             Self::Several => message::several(),

@@ -10,7 +10,7 @@ mod repairs;
 mod services;
 mod tally;
 
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use super::failures::odds::FailureSetIndex;
 use crate::base::collections::StableSort as _;
@@ -18,7 +18,7 @@ use crate::base::time::SECOND;
 use crate::base::units::Duration;
 use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::state::message::{Message, service_table as message};
-use crate::tools::explore::requirements::fault::FailureKind;
+use crate::tools::explore::requirements::fault::Kind;
 
 /// What becomes of each service under each kind of failure that a check has tried.
 #[derive(Clone, Debug, Serialize)]
@@ -43,7 +43,12 @@ pub struct FailureColumn {
     pub title: Message,
     /// The kinds of failures that were tried, as `--kind` names them.
     #[cfg_attr(feature = "schema", schemars(with = "Vec<String>"))]
-    pub kinds: Vec<FailureKind>,
+    #[serde(serialize_with = "serialize_words")]
+    pub kinds: Vec<Kind>,
+}
+
+fn serialize_words<S: Serializer>(kinds: &[Kind], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_seq(kinds.iter().map(|kind| kind.word()))
 }
 
 /// A row of a [`ServiceTable`].
@@ -160,8 +165,8 @@ pub(crate) enum HarmSource {
     Violation(FailureSetIndex),
     /// The worst run of a set of failures, played again without their repair.
     Unrepaired(FailureSetIndex),
-    /// The reboot with this index.
-    Reboot(usize),
+    /// A run of a case that only warns violates a requirement. Both are indexes.
+    Warning { case: usize, requirement: usize },
 }
 
 impl ServiceHarm {

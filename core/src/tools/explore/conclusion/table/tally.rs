@@ -17,7 +17,7 @@ use crate::tools::explore::conclusion::failures::findings::Findings;
 use crate::tools::explore::conclusion::failures::odds::FailureSetIndex;
 use crate::tools::explore::failures::check::{CaseResult, Check};
 use crate::tools::explore::failures::player::{CaseDraw, CheckPlayer};
-use crate::tools::explore::requirements::fault::{Case, FailureKind, Kind, Mishap, Target};
+use crate::tools::explore::requirements::fault::{Case, Kind, Mishap, Target};
 use crate::tools::explore::requirements::requirement::Requirement;
 use crate::tools::rehearse::services_on;
 
@@ -46,7 +46,7 @@ struct CellTally {
 struct TalliedFailure<'f> {
     group: ColumnGroup,
     /// The failure, if it is the only one and strikes the settled swarm.
-    when_settled: Option<(FailureKind, &'f str)>,
+    when_settled: Option<(Kind, &'f str)>,
 }
 
 struct TableTally<'t> {
@@ -54,7 +54,7 @@ struct TableTally<'t> {
     /// The swarm at the end of the run without failures.
     swarm: &'t Swarm,
     entrances: Vec<Entrance>,
-    kinds: FlatMap<ColumnGroup, FlatSet<FailureKind>>,
+    kinds: FlatMap<ColumnGroup, FlatSet<Kind>>,
     cells: FlatMap<(String, ColumnGroup), CellTally>,
     /// The services that have left their data behind, each with a line for `run --if`.
     left_data: FlatMap<String, Option<String>>,
@@ -85,7 +85,7 @@ impl ServiceTable {
         tally.add_baseline(baseline);
         tally.add_cases(results);
         tally.add_violations(findings);
-        tally.add_reboots(findings);
+        tally.add_warned_violations(results);
         tally.note_struck_services();
         Some(tally.into_table(findings))
     }
@@ -221,7 +221,7 @@ impl<'t> TableTally<'t> {
     }
 
     /// Returns the line for `run --if` that repeats a failure which has harmed `service`.
-    fn event_line(&self, kind: FailureKind, subject: &str, service: &str) -> String {
+    fn event_line(&self, kind: Kind, subject: &str, service: &str) -> String {
         let store = &self.swarm.kernel.store;
         let is_replicated = store
             .service_by_name(service)
@@ -234,13 +234,12 @@ impl<'t> TableTally<'t> {
         };
 
         match kind {
-            FailureKind::Reboot => format!("reboot {own_node}"),
-            FailureKind::Fault(Kind::Power | Kind::Network | Kind::Stop) => {
+            Kind::Power | Kind::Network | Kind::Stop | Kind::Reboot => {
                 format!("{} {own_node}", kind.word())
             }
-            FailureKind::Fault(Kind::Zone) => format!("crash {}", quoted(subject)),
+            Kind::Zone => format!("crash {}", quoted(subject)),
             // These failures can do their harm when they end.
-            FailureKind::Fault(fault) => match fault.actions(subject) {
+            _ => match kind.actions(subject) {
                 (begin, Some(end)) => {
                     let lasting_s = self.check.search.lasting_ns.div_ceil(SECOND);
                     format!("{}; sleep {lasting_s}; {}", begin.line(), end.line())
@@ -270,17 +269,16 @@ impl<'t> TableTally<'t> {
         for (index, (case, result)) in check.cases.iter().zip(results).enumerate() {
             let group = ColumnGroup::of_case(case);
             let mishaps = case.faults.iter().map(|fault| &fault.mishap);
-            let kinds = mishaps.clone().map(|it| FailureKind::Fault(it.kind));
+            let kinds = mishaps.clone().map(|it| it.kind);
             self.kinds.entry(group).or_default().extend(kinds);
             self.has_lost_manager |= mishaps
                 .clone()
                 .any(|it| it.kind == Kind::Power && self.is_manager(&it.subject));
 
             let when_settled = match &case.faults[..] {
-                [fault] if Some(fault.at_ns) == check.idle_at() => Some((
-                    FailureKind::Fault(fault.mishap.kind),
-                    &*fault.mishap.subject,
-                )),
+                [fault] if Some(fault.at_ns) == check.idle_at() => {
+                    Some((fault.mishap.kind, &*fault.mishap.subject))
+                }
                 _ => None,
             };
             let failure = TalliedFailure {
@@ -322,41 +320,25 @@ impl<'t> TableTally<'t> {
         }
     }
 
-    fn add_reboots(&mut self, findings: &Findings) {
-        let group = ColumnGroup::Shutdown;
-        for (index, result) in findings.reboots.iter().enumerate() {
-            let reboot = &result.reboot;
-            self.kinds
-                .entry(group)
-                .or_default()
-                .insert(FailureKind::Reboot);
-
-            let is_settled = self.check.reboot_moments().first() == Some(&reboot.at);
-            let failure = TalliedFailure {
-                group,
-                when_settled: is_settled.then_some((FailureKind::Reboot, &reboot.node)),
-            };
-            for finding in &result.findings {
-                self.add_finding(finding, &failure, Some(HarmSource::Reboot(index)));
-            }
-
-            for (requirement, cost) in &result.broken {
-                let Requirement::Served { service } =
-                    &self.check.requirements[*requirement].requirement
+    /// Like [`Self::add_violations`], for the cases that only warn.
+    fn add_warned_violations(&mut self, results: &[CaseResult]) {
+        let check = self.check;
+        for (case, result) in results.iter().enumerate() {
+            for &(requirement, ref cost) in &result.warned {
+                let Requirement::Served { service } = &check.requirements[requirement].requirement
                 else {
                     continue;
                 };
-                let cell = self.cell(service, group);
-                if cost.size > 0 && cell.worst.as_ref().is_none_or(|it| !it.harm.is_outage()) {
+
+                let cell = self.cell(service, ColumnGroup::of_case(&check.cases[case]));
+                let has_outage = cell.worst.as_ref().is_some_and(|it| it.harm.is_outage());
+                if cost.size > 0 && !has_outage {
                     cell.add(Observation {
                         harm: ServiceHarm::Down,
                         down_ns: cost.size,
-                        source: Some(HarmSource::Reboot(index)),
+                        source: Some(HarmSource::Warning { case, requirement }),
                     });
                 }
-            }
-            for service in &result.struck {
-                self.note_struck(service, group, reboot.at);
             }
         }
     }
