@@ -2,7 +2,7 @@
 //!
 //! [`ParsedScenario::parse`] returns a value with all names resolved and all defaults filled in, or
 //! diagnostics with positions. It does not depend on the simulation: whether a service exists or a
-//! docker command is valid is only known during a run, and [`Step::place`] lets later errors point
+//! docker command is valid is only known during a run, and [`Step::span`] lets later errors point
 //! into the file.
 //!
 //! ```

@@ -181,7 +181,7 @@ impl Lab {
     ) -> PyResult<String> {
         py.detach(move || {
             let mut scenario = self.scenario.clone();
-            scenario.override_with(&RunOptions::from(self.input.options));
+            scenario.override_with(&self.input.options);
             let chosen = choices::parse(&entries, &scenario)?;
             let settling_properties = take_as_properties(&mut scenario, &settling);
 
@@ -298,7 +298,7 @@ impl Lab {
 
     pub(crate) fn masked_lab(&self) -> lab::Lab {
         let mut scenario = self.masked_scenario();
-        scenario.override_with(&RunOptions::from(self.input.options));
+        scenario.override_with(&self.input.options);
         self.lab_of(scenario)
     }
 

@@ -41,7 +41,7 @@ fn is_control(letter: char) -> bool {
 
 /// Escapes text for the content or an attribute of an HTML page or an SVG picture. Characters that
 /// XML forbids even as references are written as escapes (`\u001b`).
-pub fn html(text: &str) -> Cow<'_, str> {
+pub(crate) fn html(text: &str) -> Cow<'_, str> {
     if !text.contains(|letter| html_entity(letter).is_some() || is_forbidden_in_xml(letter)) {
         return text.into();
     }

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::base::rng::Stream;
 
 /// The length of an ID text.
-pub const ID_LENGTH: usize = 25;
+pub(crate) const ID_LENGTH: usize = 25;
 
 macro_rules! typed_id {
     ($(#[$doc:meta])* $name:ident, $prefix:literal) => {
@@ -72,7 +72,6 @@ typed_id!(
 
 /// The ID of an object of any kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "the variants are the kinds of object")]
 pub enum ObjectId {
     Cluster,
     Node(NodeId),
@@ -194,7 +193,7 @@ object_id_from!(
 
 /// An ID as engines assign it to their own objects (containers, local networks, endpoints): 64
 /// hexadecimal digits, determined by seed and purpose.
-pub fn engine_id(seed: u64, purpose: &str) -> String {
+pub(crate) fn engine_id(seed: u64, purpose: &str) -> String {
     let mut stream = Stream::new(seed, purpose);
     let [a, b, c, d] = std::array::from_fn(|_| stream.next_u64());
     format!("{a:016x}{b:016x}{c:016x}{d:016x}")

@@ -7,18 +7,18 @@
 
 pub(crate) mod budget;
 pub(crate) mod classified;
-pub mod collections;
+pub(crate) mod collections;
 pub(crate) mod credentials;
-pub mod diagnostic;
-pub mod escape;
+pub(crate) mod diagnostic;
+pub(crate) mod escape;
 pub(crate) mod go_map;
 pub(crate) mod go_template;
-pub mod ids;
-pub mod kernel;
+pub(crate) mod ids;
+pub(crate) mod kernel;
 pub(crate) mod mask;
 pub(crate) mod placeholder;
 pub(crate) mod plural;
-pub mod rng;
-pub mod time;
-pub mod units;
-pub mod yaml;
+pub(crate) mod rng;
+pub(crate) mod time;
+pub(crate) mod units;
+pub(crate) mod yaml;

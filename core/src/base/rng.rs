@@ -34,7 +34,7 @@ impl Stream {
     }
 
     /// The next 64 bits.
-    pub fn next_u64(&mut self) -> u64 {
+    pub(crate) fn next_u64(&mut self) -> u64 {
         self.generator.next_u64()
     }
 
@@ -56,7 +56,7 @@ impl Stream {
     }
 
     /// Shuffles the items (Fisher–Yates).
-    pub fn shuffle<T>(&mut self, items: &mut [T]) {
+    pub(crate) fn shuffle<T>(&mut self, items: &mut [T]) {
         for upper in (1..items.len()).rev() {
             let pick =
                 usize::try_from(self.below(upper as u64 + 1)).expect("an index below the length");
@@ -65,7 +65,7 @@ impl Stream {
     }
 
     /// The 128-bit block at `index`, without advancing the stream.
-    pub fn block_at(&self, index: u32) -> u128 {
+    pub(crate) fn block_at(&self, index: u32) -> u128 {
         let mut generator = self.generator.clone();
         generator.set_word_pos(u128::from(index) * WORDS_PER_BLOCK);
         let high = u128::from(generator.next_u64());

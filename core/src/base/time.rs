@@ -11,7 +11,7 @@ use std::ops::{Add, Sub};
 use serde::{Deserialize, Serialize};
 
 /// Nanoseconds per microsecond.
-pub const MICROSECOND: u64 = 1_000;
+pub(crate) const MICROSECOND: u64 = 1_000;
 /// Nanoseconds per millisecond.
 pub const MILLISECOND: u64 = 1_000 * MICROSECOND;
 /// Nanoseconds per second.
@@ -345,7 +345,7 @@ pub(crate) const fn brief_unit_ns(duration_ns: u64) -> u64 {
 
 /// Formats an age like Docker: `Less than a second`, `5 seconds`, `About an hour`, `3 weeks`
 /// (go-units `HumanDuration`).
-pub fn human_age(duration_ns: u64) -> String {
+pub(crate) fn human_age(duration_ns: u64) -> String {
     let seconds = duration_ns / SECOND;
     let minutes = duration_ns / MINUTE;
     // Hours are rounded to the nearest, everything else is truncated.

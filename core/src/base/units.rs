@@ -258,7 +258,7 @@ impl fmt::Display for Cpus {
 
 impl Probability {
     /// Always.
-    pub const CERTAIN: Self = Self(1_000_000);
+    pub(crate) const CERTAIN: Self = Self(1_000_000);
 
     fn parse(text: &str) -> Result<Self, UnitError> {
         let millionths = match text.strip_suffix('%') {

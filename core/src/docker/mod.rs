@@ -6,12 +6,12 @@
 //! Modules, each using only those before it: `cli`, `compose`, `http`, `wait_step`, `container_fs`,
 //! `net_tools`, `daemon`, `server`, `call`.
 
-pub mod call;
-pub mod cli;
-pub mod compose;
+pub(crate) mod call;
+pub(crate) mod cli;
+pub(crate) mod compose;
 pub(crate) mod container_fs;
-pub mod daemon;
-pub mod http;
+pub(crate) mod daemon;
+pub(crate) mod http;
 pub(crate) mod net_tools;
-pub mod server;
+pub(crate) mod server;
 pub(crate) mod wait_step;

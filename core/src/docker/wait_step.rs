@@ -5,7 +5,7 @@ use crate::docker::cli::CommandOutput;
 
 /// The result of polling a wait.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum WaitStep {
+pub(crate) enum WaitStep {
     /// The wait is over.
     Done,
     /// The wait failed: the service was removed, or its update was paused.

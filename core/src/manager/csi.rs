@@ -33,7 +33,7 @@ impl VolumeManager {
     }
 
     /// Handles a change in the store.
-    pub fn on_change(&mut self, context: &mut Context, change: &Change) {
+    pub(crate) fn on_change(&mut self, context: &mut Context, change: &Change) {
         match change {
             Change::Volume(Delta::Created(volume) | Delta::Updated { new: volume, .. }) => {
                 self.check(context, volume);
@@ -75,7 +75,7 @@ impl VolumeManager {
     }
 
     /// Handles the end of a plugin's operation on a volume.
-    pub fn on_done(&mut self, context: &mut Context, id: VolumeId) {
+    pub(crate) fn on_done(&mut self, context: &mut Context, id: VolumeId) {
         self.busy.remove(&id);
         let Some(volume) = context.store.volume(id).cloned() else {
             return;
@@ -114,7 +114,7 @@ fn has_work(store: &Store, volume: &Volume) -> bool {
 }
 
 /// Whether any node has this CSI plugin.
-pub fn is_there(store: &Store, plugin: &str) -> bool {
+pub(crate) fn is_there(store: &Store, plugin: &str) -> bool {
     store.nodes().any(|node| {
         let description = node.description.as_ref();
         description.is_some_and(|description| description.csi_info.contains_key(plugin))

@@ -5,9 +5,9 @@
 //! Modules, each using only those before it: `control`, `allocator`, `scheduler`, `orchestrator`,
 //! `csi`, `dispatcher`.
 
-pub mod allocator;
-pub mod control;
-pub mod csi;
-pub mod dispatcher;
-pub mod orchestrator;
-pub mod scheduler;
+pub(crate) mod allocator;
+pub(crate) mod control;
+pub(crate) mod csi;
+pub(crate) mod dispatcher;
+pub(crate) mod orchestrator;
+pub(crate) mod scheduler;

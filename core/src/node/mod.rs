@@ -4,8 +4,8 @@
 //! May use: `base`, `shell`, `state`.
 //! Modules, each using only those before it: `proxy_config`, `agent`, `mesh`, `proxy`, `traffic`.
 
-pub mod agent;
-pub mod mesh;
+pub(crate) mod agent;
+pub(crate) mod mesh;
 pub(crate) mod proxy;
 pub(crate) mod proxy_config;
-pub mod traffic;
+pub(crate) mod traffic;

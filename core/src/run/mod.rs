@@ -5,12 +5,12 @@
 //! only those before it: `scenario`, `simulation`, `mask`, `availability`, `cause`, `moments`,
 //! `report`, `view`, `console`.
 
-pub mod availability;
-pub mod cause;
-pub mod console;
-pub mod mask;
-pub mod moments;
-pub mod report;
-pub mod scenario;
-pub mod simulation;
-pub mod view;
+pub(crate) mod availability;
+pub(crate) mod cause;
+pub(crate) mod console;
+pub(crate) mod mask;
+pub(crate) mod moments;
+pub(crate) mod report;
+pub(crate) mod scenario;
+pub(crate) mod simulation;
+pub(crate) mod view;

@@ -53,12 +53,12 @@ impl Files {
     }
 
     /// Creates a directory.
-    pub fn make_directory(&mut self, name: &str) {
+    pub(crate) fn make_directory(&mut self, name: &str) {
         self.write(format!("{name}/"), "");
     }
 
     /// Whether there is a directory with this name.
-    pub fn is_directory(&self, name: &str) -> bool {
+    pub(crate) fn is_directory(&self, name: &str) -> bool {
         let inside = format!("{}/", name.trim_end_matches('/'));
         let always_present = [
             "/", "/root", "/tmp", "/etc", "/srv", "/var", "/home", "/opt", "/usr",
@@ -134,7 +134,7 @@ impl Files {
 
 /// Resolves a path against a directory, without `.`, `..` and doubled slashes (Go's
 /// `filepath.Join`).
-pub fn absolute(directory: &str, name: &str) -> String {
+pub(crate) fn absolute(directory: &str, name: &str) -> String {
     let from = if name.starts_with('/') { "" } else { directory };
     let mut parts: Vec<&str> = Vec::new();
     for part in from.split('/').chain(name.split('/')) {

@@ -9,7 +9,7 @@ use crate::base::collections::{BTreeMap, FlatMap};
 use crate::shell::{Call, Files, Shell, absolute};
 
 /// The initial directory of every shell, which is also the home directory.
-pub const WORKING_DIRECTORY: &str = "/root";
+pub(crate) const WORKING_DIRECTORY: &str = "/root";
 
 /// The files and the shell of a host.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -188,12 +188,12 @@ impl HostShells {
     }
 
     /// The files of a host.
-    pub fn files_at(&self, hostname: &str) -> &Files {
+    pub(crate) fn files_at(&self, hostname: &str) -> &Files {
         &self.machines.get(hostname).unwrap_or(&self.initial).files
     }
 
     /// The files of a host, to be changed.
-    pub fn files_at_mut(&mut self, hostname: &str) -> &mut Files {
+    pub(crate) fn files_at_mut(&mut self, hostname: &str) -> &mut Files {
         let machine = Arc::make_mut(&mut self.machines)
             .entry(hostname.into())
             .or_insert_with(|| {
@@ -209,7 +209,7 @@ impl HostShells {
     }
 
     /// Replaces the files of the current host.
-    pub fn set_files(&mut self, files: Files) {
+    pub(crate) fn set_files(&mut self, files: Files) {
         self.here_mut().files = files;
     }
 
@@ -224,12 +224,12 @@ impl HostShells {
     }
 
     /// Saves the shell for the next command line on the current host.
-    pub fn keep_shell(&mut self, shell: Shell) {
+    pub(crate) fn keep_shell(&mut self, shell: Shell) {
         self.here_mut().shell = shell;
     }
 
     /// Sets an environment variable on every host.
-    pub fn set_variable(&mut self, name: &str, value: impl Into<String>) {
+    pub(crate) fn set_variable(&mut self, name: &str, value: impl Into<String>) {
         let value: Arc<str> = value.into().into();
         self.everywhere(|machine| {
             machine.shell.set(name, Arc::clone(&value));
@@ -244,7 +244,7 @@ impl HostShells {
 }
 
 /// The directory of a file with this absolute path.
-pub fn directory(name: &str) -> &str {
+pub(crate) fn directory(name: &str) -> &str {
     match name.rsplit_once('/') {
         Some(("", _)) | None => "/",
         Some((directory, _)) => directory,

@@ -53,7 +53,7 @@ impl Line {
 
     /// The pipelines of a one-line list, each with the operator before it. Anything else is
     /// returned whole.
-    pub fn pipelines(&self) -> Vec<(ListOperator, Self)> {
+    pub(crate) fn pipelines(&self) -> Vec<(ListOperator, Self)> {
         let items: &[Item] = self.script.as_ref().map_or(&[], |script| &script.items);
         let is_list = items.len() > 1 && !self.text.contains('\n');
         if !is_list || items.iter().any(|item| item.is_background) {

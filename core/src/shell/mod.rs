@@ -23,29 +23,31 @@ mod programs;
 mod prompt;
 pub(crate) mod replay;
 mod state;
-pub mod syntax;
+pub(crate) mod syntax;
 mod system;
 mod variables;
 mod words;
 
 pub(crate) use built::{BuiltPipeline, literal};
 pub(crate) use expand::COMMAND_BYTES_MAX;
-pub use files::{Files, absolute, file_bytes, file_text};
-pub(crate) use files::{ReadOnlyPaths, below, differing};
+pub use files::{Files, file_bytes, file_text};
+pub(crate) use files::{ReadOnlyPaths, absolute, below, differing};
 pub(crate) use forecast::{Forecast, UNKNOWN};
-pub use hosts::{HostShells, WORKING_DIRECTORY, directory};
-pub use line::Line;
-pub use parse::{SyntaxError, parse};
+pub use hosts::HostShells;
+pub(crate) use hosts::{WORKING_DIRECTORY, directory};
+pub(crate) use line::Line;
+pub(crate) use parse::SyntaxError;
+pub use parse::parse;
 pub use paste::{Paste, paste};
 pub(crate) use paste::{command_length, find_placeholder, paste_with};
 pub(crate) use pattern::matches as matches_pattern;
-pub(crate) use process::on_stderr;
-pub use process::{Call, Printed, Process, ProcessStep};
-pub(crate) use process::{Reads, SOUGHT_FILES_MAX, Snag};
+pub(crate) use process::{Call, Printed, Reads, SOUGHT_FILES_MAX, Snag, on_stderr};
+pub use process::{Process, ProcessStep};
+pub use programs::PROGRAMS;
 pub(crate) use programs::{
-    OptionError, OptionTable, ParsedOptions, absent_tool, machine_tool, name_of,
+    OptionError, OptionTable, Outside, ParsedOptions, absent_tool, find, machine_tool, name_of,
+    not_found,
 };
-pub use programs::{Outside, PROGRAMS, Program, find, not_found};
 pub(crate) use prompt::{bourne_prompt_length, prompt_length};
 pub use state::Shell;
 pub(crate) use system::{PathChange, check_writes, is_inert_system_file};

@@ -10,9 +10,9 @@ use crate::base::ids::IdTexts;
 use crate::state::model::{Labels, Node, NodeRole};
 
 /// The prefix of constraint keys for node labels.
-pub const NODE_LABEL_PREFIX: &str = "node.labels.";
+pub(crate) const NODE_LABEL_PREFIX: &str = "node.labels.";
 /// The prefix of constraint keys for engine labels.
-pub const ENGINE_LABEL_PREFIX: &str = "engine.labels.";
+pub(crate) const ENGINE_LABEL_PREFIX: &str = "engine.labels.";
 
 /// A constraint.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -255,7 +255,7 @@ pub(crate) fn with_real_hostname<'n>(node: &'n Node, ids: &IdTexts) -> std::borr
 }
 
 /// Whether a node satisfies all constraints.
-pub fn node_matches(constraints: &[Constraint], properties: NodeProperties<'_>) -> bool {
+pub(crate) fn node_matches(constraints: &[Constraint], properties: NodeProperties<'_>) -> bool {
     constraints
         .iter()
         .all(|constraint| constraint.matches(properties))

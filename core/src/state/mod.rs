@@ -5,22 +5,22 @@
 //! `model`, `store`, `facts`, `endpoints`, `constraint`, `api`, `ca`, `message`, `engine`,
 //! `chance`, `raft`, `observed`, `context`, `naming`, `registry`, `template`, `payload`.
 
-pub mod api;
-pub mod ca;
-pub mod chance;
-pub mod constraint;
-pub mod context;
+pub(crate) mod api;
+pub(crate) mod ca;
+pub(crate) mod chance;
+pub(crate) mod constraint;
+pub(crate) mod context;
 pub(crate) mod endpoints;
-pub mod engine;
+pub(crate) mod engine;
 pub(crate) mod facts;
-pub mod message;
-pub mod model;
+pub(crate) mod message;
+pub(crate) mod model;
 pub(crate) mod naming;
-pub mod network;
+pub(crate) mod network;
 pub(crate) mod observed;
 pub(crate) mod payload;
-pub mod raft;
+pub(crate) mod raft;
 pub(crate) mod registry;
-pub mod request_stats;
-pub mod store;
+pub(crate) mod request_stats;
+pub(crate) mod store;
 pub(crate) mod template;

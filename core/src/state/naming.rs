@@ -7,7 +7,7 @@ use crate::state::context::Context;
 use crate::state::model::Task;
 
 /// The name of a container, derived from its task.
-pub fn container_name(
+pub(crate) fn container_name(
     ids: &IdTexts,
     node: NodeId,
     task: TaskId,

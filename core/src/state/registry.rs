@@ -14,7 +14,7 @@ use crate::state::model::{ContainerSpec, Service, TaskSpec, familiar_name};
 
 /// The familiar name of an image reference, with a tag and without a digest: `web:latest` for
 /// `docker.io/library/web@sha256:...`.
-pub fn familiar(reference: &str) -> String {
+pub(crate) fn familiar(reference: &str) -> String {
     familiar_name(reference).into_owned()
 }
 

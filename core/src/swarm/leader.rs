@@ -136,7 +136,7 @@ impl Leader {
     }
 
     /// Passes a committed transaction to every component in turn.
-    pub fn on_commit(&mut self, context: &mut Context, commit: &Commit) {
+    pub(crate) fn on_commit(&mut self, context: &mut Context, commit: &Commit) {
         self.react(context, commit);
         self.dispatch(context, commit);
     }
@@ -228,7 +228,7 @@ impl Leader {
 
     /// Routes a timer to its component. Timers of restarts and updates go to all supervisors, and
     /// only the one that has set them reacts.
-    pub fn on_timer(&mut self, context: &mut Context, event: &Event) {
+    pub(crate) fn on_timer(&mut self, context: &mut Context, event: &Event) {
         match *event {
             Event::SchedulerRound => {
                 if let Some(scheduler) = &mut self.scheduler {
@@ -301,7 +301,11 @@ impl Leader {
     }
 
     /// The assignment changes that are due to be sent to a node.
-    pub fn take_assignments(&mut self, context: &mut Context, node: NodeId) -> Option<Assignments> {
+    pub(crate) fn take_assignments(
+        &mut self,
+        context: &mut Context,
+        node: NodeId,
+    ) -> Option<Assignments> {
         self.dispatcher.as_mut()?.take_assignments(context, node)
     }
 
@@ -337,7 +341,7 @@ impl Leader {
     }
 
     /// Starts the timeouts of all nodes after a leader election.
-    pub fn take_over(&mut self, context: &mut Context) {
+    pub(crate) fn take_over(&mut self, context: &mut Context) {
         if let Some(dispatcher) = &mut self.dispatcher {
             dispatcher.take_over(context);
         }

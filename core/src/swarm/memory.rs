@@ -8,8 +8,6 @@
 //! Every use grows steadily between two changes, so the ledger computes when the next kill is due,
 //! and has one timer for it.
 
-use std::sync::Arc;
-
 use super::Swarm;
 use super::log_details::ContainerKey;
 use crate::base::collections::{BTreeMap, BTreeSet, CopyOnWrite, FlatMap, StableSort as _};
@@ -21,7 +19,6 @@ use crate::node::agent::{
     Agent, ContainerOf, HiddenCause, MemoryDemand, MemoryUse, memory_limit_bytes,
 };
 use crate::state::context::Event;
-use crate::state::engine::ImageMemory;
 use crate::state::model::{NodeDescription, TaskSpec};
 
 /// With this `oom_score_adj`, a full node never kills a container. Each unit counts as a thousandth

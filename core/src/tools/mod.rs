@@ -6,24 +6,24 @@
 //! `explore`, `experiment`, `plan`, `import`, `maintenance`, `sizing`, `project`, `lab`, `cases`,
 //! `course`, `pages`, `playground_schema`, `strategies`.
 
-pub mod batch;
-pub mod cases;
-pub mod compare;
-pub mod course;
-pub mod experiment;
-pub mod explore;
-pub mod import;
-pub mod lab;
-pub mod maintenance;
-pub mod pages;
-pub mod plan;
+pub(crate) mod batch;
+pub(crate) mod cases;
+pub(crate) mod compare;
+pub(crate) mod course;
+pub(crate) mod experiment;
+pub(crate) mod explore;
+pub(crate) mod import;
+pub(crate) mod lab;
+pub(crate) mod maintenance;
+pub(crate) mod pages;
+pub(crate) mod plan;
 #[cfg(feature = "schema")]
-pub mod playground_schema;
-pub mod project;
+pub(crate) mod playground_schema;
+pub(crate) mod project;
 mod rehearse;
 mod remedy;
-pub mod sizing;
+pub(crate) mod sizing;
 #[cfg(feature = "proptest")]
-pub mod strategies;
-pub mod sweep;
+pub(crate) mod strategies;
+pub(crate) mod sweep;
 pub(crate) mod variants;

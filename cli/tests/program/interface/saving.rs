@@ -301,9 +301,7 @@ fn statements(text: &str) -> BTreeMap<String, usize> {
             .filter(|_| !line.starts_with('"') || !line.ends_with("\","))
             .unwrap_or(("", line));
         if value.ends_with(['{', '[', '(']) {
-            let is_place = ["Span", "ScalarPlace"]
-                .iter()
-                .any(|it| value.starts_with(it));
+            let is_place = value.starts_with("Span");
             open.push(if is_place { PLACE } else { key_of(field) });
         } else if line.starts_with(['}', ']', ')']) {
             open.pop();

@@ -5,7 +5,7 @@ use super::order_hot;
 /// A map from indices to values. It takes four bytes for each index up to the largest one, so use
 /// it for IDs, which count from zero, and only once per component.
 #[derive(Clone, Debug)]
-pub struct DenseMap<V> {
+pub(crate) struct DenseMap<V> {
     /// For each index, its position in `entries`, or [`ABSENT`].
     positions: Vec<u32>,
     entries: Vec<(u32, V)>,
@@ -24,24 +24,24 @@ impl<V> Default for DenseMap<V> {
 
 impl<V> DenseMap<V> {
     /// The number of entries.
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.entries.len()
     }
 
     /// Whether there are no entries.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
     /// Whether an index has a value.
-    pub fn contains(&self, index: u32) -> bool {
+    pub(crate) fn contains(&self, index: u32) -> bool {
         self.positions
             .get(index as usize)
             .is_some_and(|&position| position != ABSENT)
     }
 
     /// The value of an index.
-    pub fn get_mut(&mut self, index: u32) -> Option<&mut V> {
+    pub(crate) fn get_mut(&mut self, index: u32) -> Option<&mut V> {
         let position = *self.positions.get(index as usize)?;
         // `ABSENT` is beyond the end of the entries.
         let (_, value) = self.entries.get_mut(position as usize)?;
@@ -49,7 +49,7 @@ impl<V> DenseMap<V> {
     }
 
     /// Sets the value of an index.
-    pub fn insert(&mut self, index: u32, value: V) {
+    pub(crate) fn insert(&mut self, index: u32, value: V) {
         if let Some(existing) = self.get_mut(index) {
             *existing = value;
             return;
@@ -63,7 +63,7 @@ impl<V> DenseMap<V> {
     }
 
     /// Removes the value of an index.
-    pub fn remove(&mut self, index: u32) -> Option<V> {
+    pub(crate) fn remove(&mut self, index: u32) -> Option<V> {
         let position = std::mem::replace(self.positions.get_mut(index as usize)?, ABSENT);
         if position == ABSENT {
             return None;
@@ -77,7 +77,7 @@ impl<V> DenseMap<V> {
     }
 
     /// Removes the entries in order of their indices, and passes each one to `take`.
-    pub fn drain(&mut self, mut take: impl FnMut(u32, V)) {
+    pub(crate) fn drain(&mut self, mut take: impl FnMut(u32, V)) {
         if self.entries.is_sorted_by_key(|&(index, _)| index) {
             for (index, value) in self.entries.drain(..) {
                 self.positions[index as usize] = ABSENT;

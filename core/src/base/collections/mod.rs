@@ -25,20 +25,24 @@ mod sorted_list;
 #[cfg(test)]
 mod tests;
 
+#[cfg(target_family = "wasm")]
+pub use FlatMap as BTreeMap;
+#[cfg(target_family = "wasm")]
+pub(crate) use FlatSet as BTreeSet;
 pub(crate) use copy_on_write::CopyOnWrite;
-pub use dense_map::DenseMap;
-pub use map::FlatMap;
+pub(crate) use dense_map::DenseMap;
+pub(crate) use map::FlatMap;
 pub(crate) use outlined::Outlined;
-pub use set::FlatSet;
+pub(crate) use set::FlatSet;
 pub(crate) use shared_log::SharedLog;
 pub use sort::StableSort;
 pub(crate) use sort::order_hot;
-pub use sorted_list::SortedList;
+pub(crate) use sorted_list::SortedList;
 #[cfg(not(target_family = "wasm"))]
-pub use std::collections::{BTreeMap, BTreeSet};
-pub use std::collections::{BinaryHeap, VecDeque, binary_heap};
-#[cfg(target_family = "wasm")]
-pub use {FlatMap as BTreeMap, FlatSet as BTreeSet};
+pub use std::collections::BTreeMap;
+#[cfg(not(target_family = "wasm"))]
+pub(crate) use std::collections::BTreeSet;
+pub(crate) use std::collections::{BinaryHeap, VecDeque, binary_heap};
 
 /// Collects into a tree.
 pub(crate) trait CollectTree: Iterator + Sized {

@@ -70,11 +70,6 @@ impl<K> FlatSet<K> {
         self.map.pop_first().map(|(key, ())| key)
     }
 
-    /// Removes the largest element.
-    pub fn pop_last(&mut self) -> Option<K> {
-        self.map.pop_last().map(|(key, ())| key)
-    }
-
     /// Keeps only elements for which `is_kept` returns true.
     pub fn retain(&mut self, mut is_kept: impl FnMut(&K) -> bool) {
         self.map.retain(|key, ()| is_kept(key));
@@ -128,7 +123,10 @@ impl<K: Ord> FlatSet<K> {
     }
 
     /// The elements that are also in the other set, in order.
-    pub fn intersection<'s>(&'s self, other: &'s Self) -> impl Iterator<Item = &'s K> + Clone {
+    pub(crate) fn intersection<'s>(
+        &'s self,
+        other: &'s Self,
+    ) -> impl Iterator<Item = &'s K> + Clone {
         self.iter().filter(|&key| other.contains(key))
     }
 

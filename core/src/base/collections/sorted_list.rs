@@ -49,7 +49,7 @@ impl<T: Ord> SortedList<T> {
     }
 
     /// The elements that are not less than `first`, in order.
-    pub fn iter_from(&self, first: &T) -> Iter<'_, T> {
+    pub(crate) fn iter_from(&self, first: &T) -> Iter<'_, T> {
         let chunk = self.chunk_of(first);
         let elements = self.chunks.get(chunk).unwrap_or(&self.tail);
         self.iter_at(chunk, elements.partition_point(|element| element < first))

@@ -18,8 +18,9 @@ use serde::Serialize;
 use crate::base::collections::StableSort as _;
 
 pub use code::Code;
-pub use source::SourceText;
-pub use suggest::{nearest, quoted_list};
+pub(crate) use source::SourceText;
+pub use suggest::nearest;
+pub(crate) use suggest::quoted_list;
 
 /// The severity of a diagnostic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

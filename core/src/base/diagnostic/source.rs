@@ -8,7 +8,7 @@ const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// A text with an index of its lines.
 #[derive(Clone, Debug)]
-pub struct SourceText<'a> {
+pub(crate) struct SourceText<'a> {
     text: &'a str,
     /// The offset of each line's first byte.
     line_starts: Vec<u32>,
@@ -16,7 +16,7 @@ pub struct SourceText<'a> {
 
 impl<'a> SourceText<'a> {
     /// Indexes the lines of a text of less than 4 GiB.
-    pub fn new(text: &'a str) -> Self {
+    pub(crate) fn new(text: &'a str) -> Self {
         let line_breaks = text.bytes().enumerate().filter(|&(_, byte)| byte == b'\n');
         let line_starts = std::iter::once(0)
             .chain(line_breaks.map(|(at, _)| to_u32(at + 1)))
@@ -25,12 +25,12 @@ impl<'a> SourceText<'a> {
     }
 
     /// The text.
-    pub const fn text(&self) -> &'a str {
+    pub(crate) const fn text(&self) -> &'a str {
         self.text
     }
 
     /// The span of a range of bytes. Ranges outside of the text are clamped.
-    pub fn span(&self, range: Range<usize>) -> Span {
+    pub(crate) fn span(&self, range: Range<usize>) -> Span {
         let start = self.text.floor_char_boundary(range.start);
         let end = self.text.floor_char_boundary(range.end.max(start));
         let line = self.line_starts.partition_point(|&at| at as usize <= start) - 1;

@@ -31,7 +31,7 @@ fn normalized(word: &str) -> String {
 }
 
 /// `a`, `b` or `c`: the words to choose from. If there are many, the last ones are only counted.
-pub fn quoted_list<'a>(words: impl IntoIterator<Item = &'a str>) -> String {
+pub(crate) fn quoted_list<'a>(words: impl IntoIterator<Item = &'a str>) -> String {
     quote_all(&words.into_iter().collect::<Vec<_>>())
 }
 

@@ -26,7 +26,7 @@ use fields::SPEC_CONTEXT;
 use parse::parse_parts;
 
 /// What most commands say before the error of a template.
-pub const TEMPLATE_ERROR: &str = "template parsing error: ";
+pub(crate) const TEMPLATE_ERROR: &str = "template parsing error: ";
 
 /// A parsed template.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -274,7 +274,7 @@ pub(crate) fn check_size(bytes: usize) -> Result<(), Classified> {
 }
 
 /// Capitalises the first letter and lower-cases the rest (`formatter.PrettyPrint`).
-pub fn capitalised(text: &str) -> String {
+pub(crate) fn capitalised(text: &str) -> String {
     if text.is_ascii() && !text.is_empty() {
         let mut text = text.to_ascii_lowercase();
         text[..1].make_ascii_uppercase();

@@ -130,7 +130,7 @@ impl<W: World> History<W> {
 
     /// Starts a run that is not meant to be seeked: no snapshots are kept, so seeking back replays
     /// from the start.
-    pub fn without_snapshots(world: W) -> Self {
+    pub(crate) fn without_snapshots(world: W) -> Self {
         Self {
             interval_events: NO_SNAPSHOTS,
             ..Self::new(world)
@@ -171,7 +171,7 @@ impl<W: World> History<W> {
 
     /// Records up to the current moment that include those from number `first` on, and the position
     /// of that one among them. Shed records are only recalled if they are needed.
-    pub fn records_from(&self, first: usize) -> (&[W::Record], usize) {
+    pub(crate) fn records_from(&self, first: usize) -> (&[W::Record], usize) {
         match first.checked_sub(self.taken) {
             Some(position) => (self.kept_past_records(), position),
             None => (self.records(), first),
@@ -179,7 +179,7 @@ impl<W: World> History<W> {
     }
 
     /// Frees the records up to the current moment, except the last, and most snapshots.
-    pub fn shed_records(&mut self) {
+    pub(crate) fn shed_records(&mut self) {
         self.keep_recalled();
         if self.taken == 0 && self.shed.is_none() {
             let initial_count =
@@ -216,7 +216,7 @@ impl<W: World> History<W> {
     }
 
     /// Like [`Self::records`], including later ones that are known after seeking back.
-    pub fn known_records(&self) -> &[W::Record] {
+    pub(crate) fn known_records(&self) -> &[W::Record] {
         match &self.shed {
             None => &self.records,
             Some(initial) => self.recalled.get_or_init(|| self.replay_records(initial)),

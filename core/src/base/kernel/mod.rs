@@ -11,5 +11,7 @@ mod trace;
 
 pub(crate) use history::HistoryPosition;
 pub use history::{History, Moment, World};
-pub use queue::{EventQueue, ReservedPositions, Timer};
-pub use trace::{Encode, Encoder, Fingerprint, Record, Trace};
+pub use queue::EventQueue;
+pub(crate) use queue::{ReservedPositions, Timer};
+pub use trace::Fingerprint;
+pub(crate) use trace::{Encode, Encoder, Record, Trace};

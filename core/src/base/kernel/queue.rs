@@ -44,7 +44,7 @@ impl Timer {
 
 /// Reserved positions in the insertion order.
 #[derive(Clone, Debug)]
-pub struct ReservedPositions {
+pub(crate) struct ReservedPositions {
     next: u64,
     end: u64,
 }
@@ -72,13 +72,13 @@ impl<E> EventQueue<E> {
     }
 
     /// Adds a background event, which does not keep a run going.
-    pub fn push_background(&mut self, at: SimTime, event: E) -> Timer {
+    pub(crate) fn push_background(&mut self, at: SimTime, event: E) -> Timer {
         self.insert(at, event, true)
     }
 
     /// Reserves positions in the insertion order for events added later: see
     /// [`EventQueue::push_into`].
-    pub fn leave_room(&mut self, count: u32) -> ReservedPositions {
+    pub(crate) fn leave_room(&mut self, count: u32) -> ReservedPositions {
         let next = self.next_order;
         self.next_order += u64::from(count);
         ReservedPositions {
@@ -89,7 +89,12 @@ impl<E> EventQueue<E> {
 
     /// Adds an event at a reserved position, so that it precedes events added since then at the
     /// same time. If no position is left, it is added at the end.
-    pub fn push_into(&mut self, room: &mut ReservedPositions, at: SimTime, event: E) -> Timer {
+    pub(crate) fn push_into(
+        &mut self,
+        room: &mut ReservedPositions,
+        at: SimTime,
+        event: E,
+    ) -> Timer {
         if room.next == room.end {
             return self.push(at, event);
         }
@@ -118,7 +123,7 @@ impl<E> EventQueue<E> {
     }
 
     /// Cancels an event. None if it was already processed or cancelled.
-    pub fn cancel(&mut self, timer: Timer) -> Option<E> {
+    pub(crate) fn cancel(&mut self, timer: Timer) -> Option<E> {
         let entry = self.entries.remove(&(timer.at, timer.order))?;
         if entry.is_background {
             self.background_count -= 1;
@@ -127,12 +132,12 @@ impl<E> EventQueue<E> {
     }
 
     /// The lane that new events belong to.
-    pub fn lane(&self) -> u32 {
+    pub(crate) fn lane(&self) -> u32 {
         self.lane
     }
 
     /// Selects the lane that new events belong to.
-    pub fn select_lane(&mut self, lane: u32) {
+    pub(crate) fn select_lane(&mut self, lane: u32) {
         self.lane = lane;
     }
 

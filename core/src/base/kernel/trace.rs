@@ -144,7 +144,7 @@ impl<W: Encode> Trace<W> {
     }
 
     /// Adds a record for each item. Items are cloned only if records are kept.
-    pub fn record_each<T>(&mut self, at: SimTime, items: &[T])
+    pub(crate) fn record_each<T>(&mut self, at: SimTime, items: &[T])
     where
         T: Encode + Clone + Into<W>,
     {
@@ -232,7 +232,7 @@ impl Encoder<'_> {
 
     /// Four bytes; the maximum stands for `None`.
     #[inline]
-    pub fn option_u32(&mut self, value: Option<u32>) {
+    pub(crate) fn option_u32(&mut self, value: Option<u32>) {
         self.u32(value.unwrap_or(u32::MAX));
     }
 

@@ -4,14 +4,14 @@ use std::ops::Range;
 
 use saphyr_parser::{Event, Parser, ScalarStyle as EventStyle, Span as EventSpan, Tag};
 
-use super::place::ScalarStyle;
+use super::scalar::ScalarStyle;
 use super::tree::{MapEntry, NodeId, YamlDocument, YamlKind, YamlNode};
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, FlatMap};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, SourceText, Span};
 
 /// Limits on the size of a document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Limits {
+pub(crate) struct Limits {
     /// Size in bytes.
     pub bytes: u32,
     /// Nesting depth of mappings and lists.
@@ -32,12 +32,12 @@ impl Default for Limits {
 
 impl<'a> YamlDocument<'a> {
     /// Parses a text with the default limits.
-    pub fn parse(text: &'a str) -> Result<Self, Diagnostics> {
+    pub(crate) fn parse(text: &'a str) -> Result<Self, Diagnostics> {
         Self::parse_within(text, Limits::default())
     }
 
     /// Parses a text. All duplicate keys are reported, but a syntax error ends the parsing.
-    pub fn parse_within(text: &'a str, limits: Limits) -> Result<Self, Diagnostics> {
+    pub(crate) fn parse_within(text: &'a str, limits: Limits) -> Result<Self, Diagnostics> {
         let source = SourceText::new(text);
         if text.len() > limits.bytes as usize {
             let message = format!(

@@ -13,7 +13,7 @@ const ATTEMPTS_MAX: usize = 25;
 
 /// A key that the decoded type does not have.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct UnknownKey {
+pub(crate) struct UnknownKey {
     /// The path of the mapping, such as `cluster.nodes[1]`; empty for the root.
     pub path: String,
     /// The key.
@@ -25,12 +25,15 @@ pub struct UnknownKey {
 impl YamlDocument<'_> {
     /// Decodes the document as a `T`. Invalid values are reported and dropped, both from the result
     /// and from this tree, so that the two stay consistent. None if a required value is invalid.
-    pub fn decode<T: DeserializeOwned>(&mut self, diagnostics: &mut Diagnostics) -> Option<T> {
+    pub(crate) fn decode<T: DeserializeOwned>(
+        &mut self,
+        diagnostics: &mut Diagnostics,
+    ) -> Option<T> {
         self.decode_with(diagnostics, &mut Self::report)
     }
 
     /// Like [`Self::decode`], but returns unknown keys instead of reporting them.
-    pub fn decode_known<T: DeserializeOwned>(
+    pub(crate) fn decode_known<T: DeserializeOwned>(
         &mut self,
         diagnostics: &mut Diagnostics,
     ) -> (Option<T>, Vec<UnknownKey>) {

@@ -4,7 +4,7 @@
 //! `traffic.people.rate`: keys, and list elements by index or `name`. New values get a position
 //! after the end of the text, so that all other positions stay valid.
 
-use super::place::ScalarStyle;
+use super::scalar::ScalarStyle;
 use super::tree::{MapEntry, NodeId, NodeRef, YamlDocument, YamlKind, YamlNode};
 use crate::base::diagnostic::{nearest, quoted_list};
 
@@ -13,7 +13,12 @@ type MessageAndHint = (String, String);
 
 impl YamlDocument<'_> {
     /// Sets the value at a path, adding missing keys. The error consists of a message and a hint.
-    pub fn put(&mut self, path: &str, value: &str, is_text: bool) -> Result<(), (String, String)> {
+    pub(crate) fn put(
+        &mut self,
+        path: &str,
+        value: &str,
+        is_text: bool,
+    ) -> Result<(), (String, String)> {
         let scalar = plain_scalar(value, is_text);
         self.root = self.with_value(self.root, "", path, scalar)?;
         Ok(())

@@ -17,18 +17,15 @@ mod decode;
 mod edit;
 mod error;
 mod forms;
-mod place;
 mod scalar;
 #[cfg(test)]
 mod tests;
 mod tree;
 
 pub(crate) use append::{NewItem, append, format_block_items};
-pub use build::Limits;
-pub use decode::UnknownKey;
+pub(crate) use decode::UnknownKey;
 pub(crate) use edit::first_key;
 pub(crate) use forms::{ANY_FORM, mapping_or_list, one_or_list};
 #[cfg(feature = "schema")]
 pub(crate) use forms::{MappingOrList, OneOrList};
-pub use place::{ScalarPlace, ScalarStyle};
-pub use tree::{NodeRef, YamlDocument};
+pub(crate) use tree::{NodeRef, YamlDocument};

@@ -1,7 +1,22 @@
 //! The types of plain scalars, by the core schema of YAML 1.2.
 
-use super::place::ScalarStyle;
 use super::tree::{NodeRef, YamlKind};
+
+/// How a scalar is written.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum ScalarStyle {
+    /// `text`
+    #[default]
+    Plain,
+    /// `'text'`
+    SingleQuoted,
+    /// `"text"`
+    DoubleQuoted,
+    /// `|` with indented lines.
+    Literal,
+    /// `>` with indented lines that are joined.
+    Folded,
+}
 
 /// A typed scalar.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -102,7 +117,7 @@ impl<'a> NodeRef<'a> {
     }
 
     /// Whether the value is missing or `null`.
-    pub fn is_null(self) -> bool {
+    pub(crate) fn is_null(self) -> bool {
         self.scalar() == Some(Scalar::Null)
     }
 

@@ -513,11 +513,6 @@ proptest! {
         let mut diagnostics = Diagnostics::new();
         if let Ok(mut document) = YamlDocument::parse(&text) {
             let _: Option<Thing> = document.decode(&mut diagnostics);
-            if let Some(place) = document.root().scalar_place() {
-                for at in 0..text.len() {
-                    place.locate(document.source(), at, at + 1);
-                }
-            }
         }
         let _ = diagnostics.render(&text, "t.yaml", true);
     }

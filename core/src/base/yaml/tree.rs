@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::place::{ScalarPlace, ScalarStyle};
+use super::scalar::ScalarStyle;
 use crate::base::collections::Outlined;
 use crate::base::diagnostic::{SourceText, Span};
 
@@ -11,7 +11,7 @@ pub(super) type NodeId = u32;
 
 /// A parsed YAML document.
 #[derive(Clone, Debug)]
-pub struct YamlDocument<'a> {
+pub(crate) struct YamlDocument<'a> {
     pub(super) source: SourceText<'a>,
     pub(super) nodes: Vec<YamlNode>,
     pub(super) root: NodeId,
@@ -50,12 +50,12 @@ pub(super) struct MapEntry {
 
 impl<'a> YamlDocument<'a> {
     /// The root node.
-    pub fn root(&self) -> NodeRef<'_> {
+    pub(crate) fn root(&self) -> NodeRef<'_> {
         self.node(self.root)
     }
 
     /// The source text.
-    pub const fn source(&self) -> &SourceText<'a> {
+    pub(crate) const fn source(&self) -> &SourceText<'a> {
         &self.source
     }
 
@@ -66,7 +66,7 @@ impl<'a> YamlDocument<'a> {
 
 /// A reference to a node.
 #[derive(Clone, Copy, Debug)]
-pub struct NodeRef<'a> {
+pub(crate) struct NodeRef<'a> {
     pub(super) document: &'a YamlDocument<'a>,
     pub(super) id: NodeId,
 }
@@ -81,7 +81,7 @@ impl<'a> NodeRef<'a> {
     }
 
     /// The position of the node.
-    pub fn span(self) -> Span {
+    pub(crate) fn span(self) -> Span {
         let range = &self.node().range;
         self.document
             .source
@@ -89,20 +89,9 @@ impl<'a> NodeRef<'a> {
     }
 
     /// The text of a scalar.
-    pub fn text(self) -> Option<&'a str> {
+    pub(crate) fn text(self) -> Option<&'a str> {
         match &self.node().kind {
             YamlKind::Scalar { value, .. } => Some(value),
-            _ => None,
-        }
-    }
-
-    /// The position and style of a scalar, to locate a part of it.
-    pub fn scalar_place(self) -> Option<ScalarPlace> {
-        match &self.node().kind {
-            YamlKind::Scalar { style, .. } => Some(ScalarPlace {
-                span: self.span(),
-                style: *style,
-            }),
             _ => None,
         }
     }
@@ -116,7 +105,7 @@ impl<'a> NodeRef<'a> {
     }
 
     /// The valid elements of a list.
-    pub fn elements(self) -> impl Iterator<Item = NodeRef<'a>> + use<'a> {
+    pub(crate) fn elements(self) -> impl Iterator<Item = NodeRef<'a>> + use<'a> {
         self.numbered_elements().map(|(_, node)| node)
     }
 
@@ -134,7 +123,7 @@ impl<'a> NodeRef<'a> {
     }
 
     /// The valid entries of a mapping, in order.
-    pub fn entries(self) -> impl Iterator<Item = (NodeRef<'a>, NodeRef<'a>)> + use<'a> {
+    pub(crate) fn entries(self) -> impl Iterator<Item = (NodeRef<'a>, NodeRef<'a>)> + use<'a> {
         let entries = match &self.node().kind {
             YamlKind::Map(entries) => entries.as_slice(),
             _ => &[],
@@ -152,7 +141,7 @@ impl<'a> NodeRef<'a> {
     }
 
     /// Whether an entry of this mapping was dropped as invalid.
-    pub fn has_dropped_entries(self) -> bool {
+    pub(crate) fn has_dropped_entries(self) -> bool {
         match &self.node().kind {
             YamlKind::Map(entries) => entries
                 .iter()
@@ -162,7 +151,7 @@ impl<'a> NodeRef<'a> {
     }
 
     /// Whether anything in this subtree was dropped as invalid.
-    pub fn has_dropped_below(self) -> bool {
+    pub(crate) fn has_dropped_below(self) -> bool {
         let is_or_has_dropped = |id: NodeId| {
             let child = self.document.node(id);
             child.is_dropped() || child.has_dropped_below()
@@ -175,7 +164,7 @@ impl<'a> NodeRef<'a> {
     }
 
     /// Whether the value of this key was dropped as invalid.
-    pub fn has_dropped(self, key: &str) -> bool {
+    pub(crate) fn has_dropped(self, key: &str) -> bool {
         match &self.node().kind {
             YamlKind::Map(entries) => entries.iter().any(|entry| {
                 self.document.node(entry.value).is_dropped()
@@ -186,7 +175,7 @@ impl<'a> NodeRef<'a> {
     }
 
     /// The start of the node: the first key of a mapping. For messages about nodes with many lines.
-    pub fn head_span(self) -> Span {
+    pub(crate) fn head_span(self) -> Span {
         match &self.node().kind {
             YamlKind::Map(entries) if !entries.is_empty() => {
                 self.document.node(entries[0].key).span()
@@ -196,23 +185,23 @@ impl<'a> NodeRef<'a> {
     }
 
     /// The value of a key.
-    pub fn get(self, key: &str) -> Option<Self> {
+    pub(crate) fn get(self, key: &str) -> Option<Self> {
         self.entry(key).map(|(_, value)| value)
     }
 
     /// A key with its value.
-    pub fn entry(self, key: &str) -> Option<(Self, Self)> {
+    pub(crate) fn entry(self, key: &str) -> Option<(Self, Self)> {
         self.entries().find(|(name, _)| name.text() == Some(key))
     }
 
     /// The position of a key, or of the mapping if the key is missing.
-    pub fn key_span(self, key: &str) -> Span {
+    pub(crate) fn key_span(self, key: &str) -> Span {
         self.entry(key)
             .map_or_else(|| self.span(), |(name, _)| name.span())
     }
 
     /// The position of a key's value, or of the mapping if the key is missing.
-    pub fn value_span(self, key: &str) -> Span {
+    pub(crate) fn value_span(self, key: &str) -> Span {
         self.get(key).unwrap_or(self).span()
     }
 }

@@ -18,7 +18,7 @@ const NOT_YET: NodeId = NodeId(u32::MAX - 1);
 
 /// An engine and its state in the swarm.
 #[derive(Clone, Debug)]
-pub struct EngineHandle {
+pub(crate) struct EngineHandle {
     node: NodeId,
     description: NodeDescription,
     address: String,
@@ -28,7 +28,7 @@ pub struct EngineHandle {
 
 impl EngineHandle {
     /// An engine that is a node of the swarm.
-    pub fn member(node: NodeId, description: NodeDescription, address: &str) -> Self {
+    pub(crate) fn member(node: NodeId, description: NodeDescription, address: &str) -> Self {
         Self {
             node,
             description,
@@ -39,12 +39,16 @@ impl EngineHandle {
     }
 
     /// An engine that belongs to no swarm.
-    pub fn outside(description: NodeDescription) -> Self {
+    pub(crate) fn outside(description: NodeDescription) -> Self {
         Self::member(NO_NODE, description, "")
     }
 
     /// An engine that tries to join, or has failed to.
-    pub fn joining(description: NodeDescription, address: &str, error: Option<String>) -> Self {
+    pub(crate) fn joining(
+        description: NodeDescription,
+        address: &str,
+        error: Option<String>,
+    ) -> Self {
         Self {
             state: match error {
                 None => LocalState::Pending,
@@ -71,7 +75,11 @@ impl EngineHandle {
 }
 
 /// Runs a call on an engine, whether or not it is a node of the swarm.
-pub fn run_at_engine(swarm: &mut Swarm, engine: &EngineHandle, call: &ParsedCall) -> Execution {
+pub(crate) fn run_at_engine(
+    swarm: &mut Swarm,
+    engine: &EngineHandle,
+    call: &ParsedCall,
+) -> Execution {
     swarm.kernel.hosts.current = engine.description.clone().into();
     let hostname = &engine.description.hostname;
     match (call, call.request()) {

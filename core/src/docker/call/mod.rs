@@ -8,7 +8,7 @@ mod removal;
 
 pub(crate) use files::DryRun;
 pub use files::files_of;
-pub use host::{EngineHandle, run_at_engine};
+pub(crate) use host::{EngineHandle, run_at_engine};
 pub(crate) use read_only::only_reads;
 
 use std::sync::Arc;
@@ -28,13 +28,11 @@ use crate::swarm::Swarm;
 
 /// A program that a shell calls at a machine, with its arguments parsed.
 #[derive(Clone, Debug)]
-pub enum ParsedCall {
+pub(crate) enum ParsedCall {
     /// A docker command, and how the shell called it.
     Docker(Arc<DockerCommand>, Arc<shell::Call>),
     /// A request to the Engine API.
     Request(Arc<Request>),
-    /// A request to the Engine API, and whether the headers of the response are printed.
-    Curl(Arc<Request>, bool),
     /// `curl` with a request to the Engine API.
     SocketCurl(Arc<SocketCurl>),
     /// An error that docker or curl report before they send anything.
@@ -45,7 +43,7 @@ pub enum ParsedCall {
 
 impl ParsedCall {
     /// Parses the arguments of a program.
-    pub fn of(program: shell::Call) -> Self {
+    pub(crate) fn of(program: shell::Call) -> Self {
         Self::for_client(ClientRelease::default(), program)
     }
 
@@ -67,7 +65,7 @@ impl ParsedCall {
     }
 
     /// The standard input of a docker command, unless that is the terminal.
-    pub fn input(&self) -> &str {
+    pub(crate) fn input(&self) -> &str {
         match self {
             Self::Docker(_, program) => program.input.as_deref().unwrap_or_default(),
             _ => "",
@@ -75,10 +73,10 @@ impl ParsedCall {
     }
 
     /// What the call needs from the managers.
-    pub fn needs(&self) -> Needs {
+    pub(crate) fn needs(&self) -> Needs {
         match self {
             Self::Docker(command, _) => needs::of_command(command),
-            Self::Request(request) | Self::Curl(request, _) => needs::of_request(request),
+            Self::Request(request) => needs::of_request(request),
             Self::SocketCurl(curl) => needs::of_request(&curl.request),
             Self::Refused(_) | Self::Program(_) => Needs::Nothing,
         }
@@ -101,7 +99,7 @@ impl ParsedCall {
     }
 
     /// The files that the call reads on the client's side.
-    pub fn files(&self, client: &HostShells) -> Vec<String> {
+    pub(crate) fn files(&self, client: &HostShells) -> Vec<String> {
         match self {
             Self::Docker(command, _) => files::of_command(command, client),
             _ => Vec::new(),
@@ -109,7 +107,7 @@ impl ParsedCall {
     }
 
     /// The files that the call reads and that the machine with this hostname does not have.
-    pub fn missing_files(&self, client: &HostShells, hostname: &str) -> Vec<String> {
+    pub(crate) fn missing_files(&self, client: &HostShells, hostname: &str) -> Vec<String> {
         let mut client = client.clone();
         if let Self::Docker(_, program) = self {
             client.call(hostname, program);
@@ -120,7 +118,7 @@ impl ParsedCall {
     }
 
     /// The command, if it initialises, joins, leaves or unlocks a swarm.
-    pub fn membership(&self) -> Option<&SwarmCommand> {
+    pub(crate) fn membership(&self) -> Option<&SwarmCommand> {
         match self {
             Self::Docker(command, _) => match &**command {
                 DockerCommand::Swarm(
@@ -136,16 +134,16 @@ impl ParsedCall {
     }
 
     /// The Engine API request, if it is one.
-    pub fn request(&self) -> Option<&Arc<Request>> {
+    pub(crate) fn request(&self) -> Option<&Arc<Request>> {
         match self {
-            Self::Request(request) | Self::Curl(request, _) => Some(request),
+            Self::Request(request) => Some(request),
             Self::SocketCurl(curl) => Some(&curl.request),
             _ => None,
         }
     }
 
     /// Runs the call at a node.
-    pub fn run(&self, swarm: &mut Swarm, at: NodeId) -> Execution {
+    pub(crate) fn run(&self, swarm: &mut Swarm, at: NodeId) -> Execution {
         if let Some(node) = swarm.kernel.store.node(at)
             && let Some(machine) = &node.description
         {
@@ -159,9 +157,7 @@ impl ParsedCall {
                 }
                 run(swarm, at, command)
             }
-            Self::Request(request) | Self::Curl(request, _) => {
-                self.answer_or_refuse(server::ask(swarm, at, request))
-            }
+            Self::Request(request) => self.answer_or_refuse(server::ask(swarm, at, request)),
             Self::SocketCurl(curl) => self.answer_or_refuse(server::ask(swarm, at, &curl.request)),
             Self::Refused(outcome) => CommandOutput::clone(outcome).into(),
             Self::Program(program) => ask_network(swarm, at, None, program),
@@ -169,12 +165,12 @@ impl ParsedCall {
     }
 
     /// The result if the managers cannot answer.
-    pub fn unavailable(&self, swarm: &Swarm, at: NodeId, error: ControlError) -> Execution {
+    pub(crate) fn unavailable(&self, swarm: &Swarm, at: NodeId, error: ControlError) -> Execution {
         if let Some(request) = self.request()
             && RequestTarget::read(&request.target).path() == ["info"]
         {
             let info = engine::leaderless_api_info(swarm, at, &error);
-            return self.answer(Response::json(200, &info));
+            return Self::answer(Response::json(200, &info));
         }
 
         match self {
@@ -185,9 +181,7 @@ impl ParsedCall {
                 volume::run_leaderless(swarm, at, command, error.into()).into()
             }
             Self::Docker(command, _) => needs::unavailable_to(command, error).into(),
-            Self::Request(_) | Self::Curl(..) | Self::SocketCurl(_) => {
-                self.answer(Refusal::from(error))
-            }
+            Self::Request(_) | Self::SocketCurl(_) => Self::answer(Refusal::from(error)),
             Self::Refused(outcome) => CommandOutput::clone(outcome).into(),
             Self::Program(_) => CommandOutput::from(error).into(),
         }
@@ -202,18 +196,15 @@ impl ParsedCall {
                 let output = CommandOutput::not_simulated(&response.body);
                 Execution::Answered(response.into(), output)
             }
-            Err(refusal) => self.answer(refusal),
-            Ok(answer) => self.answer(answer),
+            Err(refusal) => Self::answer(refusal),
+            Ok(answer) => Self::answer(answer),
         }
     }
 
     /// The answer to a request, with the text that the program prints.
-    pub fn answer(&self, answer: impl Into<TimedResponse>) -> Execution {
+    pub(crate) fn answer(answer: impl Into<TimedResponse>) -> Execution {
         let answer = answer.into();
-        let head = match self {
-            Self::Curl(_, false) => String::new(),
-            _ => answer.response.head(),
-        };
+        let head = answer.response.head();
         let printed = CommandOutput::printed(head + &answer.response.body);
         Execution::Answered(answer, printed)
     }

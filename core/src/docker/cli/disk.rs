@@ -30,7 +30,6 @@ pub struct Prune {
 
 /// What a prune removes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the variants are the commands")]
 pub enum PruneKind {
     Containers,
     Networks,

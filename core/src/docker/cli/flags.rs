@@ -165,7 +165,7 @@ pub struct Matches {
 
 /// An error in the flags of a line.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct FlagError {
+pub(crate) struct FlagError {
     /// The error message of pflag.
     pub message: String,
     /// The name of a flag that does not exist.
@@ -183,7 +183,11 @@ impl FlagError {
 
 /// Parses the flags of a command. Where flags may not be `interspersed`, the first argument ends
 /// them; `--` always does.
-pub fn parse(flags: &[Flag], interspersed: bool, words: &[String]) -> Result<Matches, FlagError> {
+pub(crate) fn parse(
+    flags: &[Flag],
+    interspersed: bool,
+    words: &[String],
+) -> Result<Matches, FlagError> {
     let mut matches = Matches::default();
     let mut next_words = words.iter().map(String::as_str);
     while let Some(word) = next_words.next() {
@@ -289,7 +293,7 @@ impl Matches {
     }
 
     /// Whether a flag of a family was given: `--update-delay` is of the family `update`.
-    pub fn changed_family(&self, family: &str) -> bool {
+    pub(crate) fn changed_family(&self, family: &str) -> bool {
         self.names()
             .filter_map(|name| name.strip_prefix(family))
             .any(|suffix| suffix.starts_with('-'))
@@ -369,7 +373,7 @@ impl Matches {
     }
 
     /// A text; empty unless given.
-    pub fn text_or_empty(&self, name: &str) -> String {
+    pub(crate) fn text_or_empty(&self, name: &str) -> String {
         self.text(name).unwrap_or_default()
     }
 
@@ -392,7 +396,7 @@ impl Matches {
     }
 
     /// A number, if it was given.
-    pub fn uint(&self, name: &str) -> Option<u64> {
+    pub(crate) fn uint(&self, name: &str) -> Option<u64> {
         match self.last(name)? {
             FlagValue::Uint(value) => Some(*value),
             _ => None,
@@ -400,7 +404,7 @@ impl Matches {
     }
 
     /// A signed number (CPU and memory too), if it was given.
-    pub fn int(&self, name: &str) -> Option<i64> {
+    pub(crate) fn int(&self, name: &str) -> Option<i64> {
         match self.last(name)? {
             FlagValue::Int(value) => Some(*value),
             _ => None,
@@ -408,7 +412,7 @@ impl Matches {
     }
 
     /// A duration in nanoseconds, if it was given.
-    pub fn nanos(&self, name: &str) -> Option<u64> {
+    pub(crate) fn nanos(&self, name: &str) -> Option<u64> {
         match self.last(name)? {
             FlagValue::Nanos(value) => Some(*value),
             FlagValue::Int(value) => u64::try_from(*value).ok(),

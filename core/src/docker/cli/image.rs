@@ -11,7 +11,6 @@ const NOT_SIMULATED: [&str; 3] = ["tree", "all-tags", "iidfile"];
 
 /// A command about images or registries.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the names are docker's commands and flags")]
 pub enum ImageCommand {
     Ls {
         filters: Vec<ListFilter>,

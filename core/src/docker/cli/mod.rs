@@ -13,29 +13,29 @@
 
 mod attended;
 pub(crate) mod compose;
-pub mod container;
-pub mod data_object;
-pub mod disk;
+pub(crate) mod container;
+pub(crate) mod data_object;
+pub(crate) mod disk;
 mod engine_choice;
-pub mod events;
-pub mod flags;
-pub mod image;
-pub mod network;
-pub mod node;
+pub(crate) mod events;
+pub(crate) mod flags;
+pub(crate) mod image;
+pub(crate) mod network;
+pub(crate) mod node;
 mod outcome;
-pub mod print;
+pub(crate) mod print;
 mod release;
-pub mod service;
-pub mod stack;
-pub mod swarm;
-pub mod tree;
-pub mod values;
-pub mod volume;
+pub(crate) mod service;
+pub(crate) mod stack;
+pub(crate) mod swarm;
+pub(crate) mod tree;
+pub(crate) mod values;
+pub(crate) mod volume;
 
 pub(crate) use attended::AttendedCommand;
 pub(crate) use engine_choice::EngineChoice;
-pub(crate) use outcome::FROM_DAEMON;
-pub use outcome::{CommandOutput, Failure};
+pub use outcome::Failure;
+pub(crate) use outcome::{CommandOutput, FROM_DAEMON};
 pub(crate) use release::{ClientRelease, ENGINE_29};
 
 use flags::Matches;
@@ -46,10 +46,10 @@ use crate::base::go_template::Template;
 use crate::shell;
 
 /// The version of the modelled client.
-pub const CLIENT_VERSION: &str = "28.2.2";
+pub(crate) const CLIENT_VERSION: &str = "28.2.2";
 
 /// The commit from which that client was built.
-pub const CLIENT_COMMIT: &str = "e6534b4";
+pub(crate) const CLIENT_COMMIT: &str = "e6534b4";
 
 /// The exit code for invalid flags, and for an error of `docker run` itself.
 const EXIT_CLIENT_ERROR: u8 = 125;

@@ -74,7 +74,7 @@ impl CommandOutput {
     }
 
     /// An error of the engine.
-    pub fn refused_by_daemon(message: impl AsRef<str>) -> Self {
+    pub(crate) fn refused_by_daemon(message: impl AsRef<str>) -> Self {
         Self::refused(format!("{FROM_DAEMON}: {}", message.as_ref()))
     }
 
@@ -97,7 +97,7 @@ impl CommandOutput {
 
     /// Marks an error as a mistake in the command, unless the simulator lacks a feature.
     #[must_use]
-    pub fn as_mistake(self) -> Self {
+    pub(crate) fn as_mistake(self) -> Self {
         if self.exit_code == 0 {
             return self;
         }
@@ -137,13 +137,13 @@ impl CommandOutput {
 
     /// Sets the exit code.
     #[must_use]
-    pub fn with_exit_code(self, exit_code: u8) -> Self {
+    pub(crate) fn with_exit_code(self, exit_code: u8) -> Self {
         Self { exit_code, ..self }
     }
 
     /// Adds a hint on a line after docker's text.
     #[must_use]
-    pub fn with_hint(mut self, hint: Option<String>) -> Self {
+    pub(crate) fn with_hint(mut self, hint: Option<String>) -> Self {
         if let Some(hint) = hint {
             let _ = writeln!(self.stderr, "hint: {hint}");
             self.hint = Some(hint);

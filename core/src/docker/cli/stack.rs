@@ -7,11 +7,10 @@ use super::flags::Matches;
 use super::print::{Format, TaskListOptions};
 use super::values::ListFilter;
 
-pub use crate::state::model::LABEL_NAMESPACE;
+pub(crate) use crate::state::model::LABEL_NAMESPACE;
 
 /// A command of `docker stack`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the variants are the commands")]
 pub enum StackCommand {
     Config(StackConfigPrint),
     Deploy(StackDeploy),

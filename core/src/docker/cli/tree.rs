@@ -285,7 +285,7 @@ impl CommandSpec {
     }
 
     /// The usage line in errors, without `Usage:`.
-    pub fn usage_line(&self, path: &str) -> String {
+    pub(crate) fn usage_line(&self, path: &str) -> String {
         format!("{path} {}", self.usage).trim_end().to_owned()
     }
 

@@ -26,10 +26,10 @@ use crate::state::model::{
 };
 
 /// The label with the image as written in the stack file.
-pub const LABEL_IMAGE: &str = "com.docker.stack.image";
+pub(crate) const LABEL_IMAGE: &str = "com.docker.stack.image";
 
 /// The name in the swarm of a stack's object: `STACK_NAME`.
-pub fn scoped(stack: &str, name: &str) -> String {
+pub(crate) fn scoped(stack: &str, name: &str) -> String {
     format!("{stack}_{name}")
 }
 
@@ -129,7 +129,7 @@ fn stack_network(stack: &str, key: &str, network: &ComposeNode) -> StackNetwork 
 
 /// A secret or a config that belongs to a stack.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StackFile {
+pub(crate) struct StackFile {
     /// The object's name in the swarm and its labels.
     pub annotations: Annotations,
     /// The file that holds its content; empty for none.
@@ -141,12 +141,12 @@ pub struct StackFile {
 }
 
 /// The secrets that belong to the stack, in order of their names in the file.
-pub fn secrets(stack: &str, config: &StackConfig) -> Vec<StackFile> {
+pub(crate) fn secrets(stack: &str, config: &StackConfig) -> Vec<StackFile> {
     files(stack, &config.secrets)
 }
 
 /// The configs that belong to the stack, in order of their names in the file.
-pub fn configs(stack: &str, config: &StackConfig) -> Vec<StackFile> {
+pub(crate) fn configs(stack: &str, config: &StackConfig) -> Vec<StackFile> {
     files(stack, &config.configs)
 }
 

@@ -41,11 +41,11 @@ mod value;
 mod volume;
 mod yaml;
 
-pub(crate) use convert::{ConvertedService, sort_ports_fully};
-pub use convert::{
-    LABEL_IMAGE, StackFile, StackNetwork, StackNetworks, configs, convert_service, networks,
-    scoped, secrets,
+pub(crate) use convert::{
+    ConvertedService, LABEL_IMAGE, StackFile, StackNetwork, configs, scoped, secrets,
+    sort_ports_fully,
 };
+pub use convert::{convert_service, networks};
 pub(crate) use error::ComposeError;
 pub(crate) use literal::LiteralText;
 pub(crate) use load::{
@@ -59,5 +59,5 @@ pub(crate) use texts::{
     ScalarsOfFile, StackText, TextsOfStack, VariableInText, env_file_values, stack_texts,
     stray_dollar_lines, unset_variables, variable_uses,
 };
-pub use types::{ServiceConfig, StackConfig};
+pub(crate) use types::{ServiceConfig, StackConfig};
 pub use yaml::to_yaml;

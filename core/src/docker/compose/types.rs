@@ -92,12 +92,12 @@ impl ServiceConfig {
 
 impl StackConfig {
     /// The names of the external secrets, which must exist already.
-    pub fn external_secrets(&self) -> impl Iterator<Item = String> {
+    pub(crate) fn external_secrets(&self) -> impl Iterator<Item = String> {
         external_names(&self.secrets)
     }
 
     /// The names of the external configs, which must exist already.
-    pub fn external_configs(&self) -> impl Iterator<Item = String> {
+    pub(crate) fn external_configs(&self) -> impl Iterator<Item = String> {
         external_names(&self.configs)
     }
 }

@@ -151,7 +151,7 @@ fn own_layer(swarm: &Swarm, id: TaskId) -> Files {
 }
 
 /// All files of a container.
-pub fn container_files(swarm: &Swarm, id: TaskId) -> Files {
+pub(crate) fn container_files(swarm: &Swarm, id: TaskId) -> Files {
     let mut files = own_layer(swarm, id);
 
     // The engine generates these two files, but the container may have replaced them.

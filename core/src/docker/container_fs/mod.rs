@@ -5,9 +5,7 @@
 
 pub(super) mod layers;
 
-pub use layers::container_files;
-pub(crate) use layers::read_only_paths;
-pub(crate) use layers::set_container_files;
+pub(crate) use layers::{container_files, read_only_paths, set_container_files};
 
 use std::sync::Arc;
 

@@ -65,7 +65,7 @@ pub(in crate::docker) fn leaderless_info(
 
 fn info_text(context: &Context, engine: &EngineInfo, machine: &NodeDescription) -> CommandOutput {
     let store = context.hosts.image_store(&machine.hostname);
-    print::info_with_plugins(engine, Some(machine), store)
+    print::info(engine, Some(machine), store)
 }
 
 /// Adds what depends on the installation of a machine: its image store and its firewall backend.

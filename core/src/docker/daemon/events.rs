@@ -16,7 +16,7 @@ use crate::base::time::SimTime;
 use crate::docker::cli::ClientRelease;
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::events::Events;
-use crate::docker::cli::print::{CONTAINER, EngineEvent, event_line_for};
+use crate::docker::cli::print::{CONTAINER, EngineEvent, event_line};
 use crate::docker::cli::values::parse_moment;
 use crate::docker::wait_step::WaitStep;
 use crate::manager::control::Refusal;
@@ -155,7 +155,7 @@ fn render(client: ClientRelease, events: &[EngineEvent], command: &Events) -> St
     events
         .iter()
         .filter(|event| command.include(event))
-        .map(|event| event_line_for(client, event, &command.format))
+        .map(|event| event_line(client, event, &command.format))
         .collect()
 }
 

@@ -20,7 +20,7 @@ use crate::state::template::spec_on_node;
 use crate::swarm::Swarm;
 
 /// The names of shells, which can run interactively.
-pub const SHELLS: [&str; 4] = ["sh", "ash", "bash", "dash"];
+pub(crate) const SHELLS: [&str; 4] = ["sh", "ash", "bash", "dash"];
 
 /// Finds a container in which a program can be started.
 pub(in crate::docker) fn find_enterable(
@@ -116,7 +116,7 @@ fn start_error(swarm: &Swarm, task: TaskId, words: &[String], directory: &str) -
 
 /// The initial shell state of a program in a container.
 #[must_use]
-pub fn container_shell(swarm: &Swarm, task: TaskId) -> Shell {
+pub(crate) fn container_shell(swarm: &Swarm, task: TaskId) -> Shell {
     let spec = swarm
         .task_of(task)
         .map(|task| spec_on_node(&swarm.kernel, task));

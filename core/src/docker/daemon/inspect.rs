@@ -26,7 +26,7 @@ use crate::state::context::Context;
 use crate::state::model::{Node, Service, Task};
 
 /// The port on which managers listen.
-pub const MANAGER_PORT: u16 = crate::state::network::MANAGER_PORT;
+pub(crate) const MANAGER_PORT: u16 = crate::state::network::MANAGER_PORT;
 
 /// `docker service inspect`
 pub(super) fn services(context: &Context, command: &ServiceInspect) -> CommandOutput {

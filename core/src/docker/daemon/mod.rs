@@ -32,15 +32,15 @@ mod wait;
 
 pub use container::attach::{Attachment, Until};
 pub(crate) use container::ps::state as container_state;
-pub use container::supervisor::Supervisor;
-pub use exec::{SHELLS, container_shell, is_shell};
-pub use inspect::MANAGER_PORT;
-pub use needs::Needs;
-pub use node::manager_status;
-pub use program::ask_network;
-pub(crate) use program::fetch_page;
+pub(crate) use container::supervisor::Supervisor;
+pub(crate) use exec::container_shell;
+pub use exec::is_shell;
+pub(crate) use inspect::MANAGER_PORT;
+pub(crate) use needs::Needs;
+pub(crate) use node::manager_status;
+pub(crate) use program::{ask_network, fetch_page};
 pub(crate) use service::row as service_row;
-pub use wait::{POLL_INTERVAL_NS, Wait};
+pub(crate) use wait::{POLL_INTERVAL_NS, Wait};
 
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::docker::cli::network::NetworkCommand;
@@ -55,14 +55,14 @@ use crate::state::model::{Config, NodeRole, Secret};
 use crate::swarm::Swarm;
 
 /// The node id that stands for an engine outside of any swarm.
-pub const NO_NODE: NodeId = NodeId(u32::MAX);
+pub(crate) const NO_NODE: NodeId = NodeId(u32::MAX);
 
 /// The exit code for a program that does not exist.
 const EXIT_NOT_FOUND: u8 = 127;
 
 /// The state of a command after it was run.
 #[derive(Clone, Debug)]
-pub enum Execution {
+pub(crate) enum Execution {
     /// The command has ended.
     Ended(CommandOutput),
     /// An engine has answered a request. The outcome has what the program prints.
@@ -77,7 +77,7 @@ pub enum Execution {
 
 /// A program that `docker exec` starts.
 #[derive(Clone, Debug)]
-pub struct ContainerProcess {
+pub(crate) struct ContainerProcess {
     /// The process of the program, with its shell.
     pub process: Process,
     /// The task in whose container it runs.
@@ -94,7 +94,7 @@ pub struct ContainerProcess {
 
 /// The rest of a command, which runs after the manager has processed its first part.
 #[derive(Clone, Debug)]
-pub enum Continuation {
+pub(crate) enum Continuation {
     /// Networks of stacks are removed.
     RemoveNetworks {
         /// For each stack: its name, the names of its networks, and whether removing something else
@@ -108,7 +108,7 @@ pub enum Continuation {
 }
 
 /// Runs the rest of a command. Returns all its output, and what it waits for.
-pub fn go_on(
+pub(crate) fn go_on(
     context: &mut Context,
     at: NodeId,
     printed: CommandOutput,
@@ -146,7 +146,7 @@ impl From<CommandOutput> for Execution {
 }
 
 /// Runs a command at a node.
-pub fn run(swarm: &mut Swarm, at: NodeId, command: &DockerCommand) -> Execution {
+pub(crate) fn run(swarm: &mut Swarm, at: NodeId, command: &DockerCommand) -> Execution {
     let context = &mut swarm.kernel;
     // Stacks, networks and volumes check this themselves: some of their commands need no manager.
     let needs_manager = matches!(
@@ -237,7 +237,7 @@ fn not_yet(command: &str) -> Execution {
 }
 
 /// The error of a worker for requests about the swarm.
-pub const NO_MANAGER: &str = "This node is not a swarm manager. Worker nodes can't be used to view \
+pub(crate) const NO_MANAGER: &str = "This node is not a swarm manager. Worker nodes can't be used to view \
                               or modify cluster state. Please run this command on a manager node \
                               or promote the current node to a manager.";
 

@@ -14,7 +14,7 @@ use crate::manager::control::{ControlError, Refusal};
 
 /// What a command needs from the managers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Needs {
+pub(crate) enum Needs {
     /// Nothing: the engine answers it.
     Nothing,
     /// A leader, for reads.

@@ -20,7 +20,7 @@ const FILTER_KEYS: [&str; 6] = ["id", "name", "label", "node.label", "role", "me
 
 /// The manager status of a node, as the queried manager sees it. Without Raft members, as in
 /// component tests, the manager is the leader.
-pub fn manager_status(context: &Context, node: &Node) -> Option<ManagerStatus> {
+pub(crate) fn manager_status(context: &Context, node: &Node) -> Option<ManagerStatus> {
     if context.raft.is_empty() {
         return (node.role == NodeRole::Manager).then_some(ManagerStatus::Leader);
     }

@@ -13,7 +13,7 @@ use crate::swarm::Swarm;
 
 /// Runs a program that uses the network, on a node or in one of its containers. Any other program
 /// is refused.
-pub fn ask_network(
+pub(crate) fn ask_network(
     swarm: &mut Swarm,
     at: NodeId,
     container: Option<TaskId>,

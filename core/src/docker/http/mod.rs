@@ -73,7 +73,7 @@ impl Request {
     }
 
     /// Whether the request is read-only.
-    pub fn is_read_only(&self) -> bool {
+    pub(crate) fn is_read_only(&self) -> bool {
         matches!(self.method.as_str(), "GET" | "HEAD")
     }
 
@@ -181,7 +181,7 @@ pub fn headers() -> [(&'static str, String); 4] {
 
 /// A response, and when it is sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TimedResponse {
+pub(crate) struct TimedResponse {
     /// The response.
     pub response: Response,
     /// The moment at which it is sent, if that is not now.

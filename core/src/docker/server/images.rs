@@ -133,7 +133,7 @@ fn stream(progress: &[api::Progress]) -> Response {
     }
 }
 
-/// [`api::Distribution`] with platforms that are only known at run time.
+/// `GET /distribution/{name}/json`
 #[derive(Serialize)]
 #[serde(rename_all = "PascalCase")]
 struct Manifest<'p> {

@@ -16,7 +16,7 @@ mod read;
 mod routes;
 mod write;
 
-pub use membership::MembershipRequest;
+pub(crate) use membership::MembershipRequest;
 pub(super) use read::ask_outside;
 
 use serde::Serialize;
@@ -120,7 +120,7 @@ impl<'r> ParsedRequest<'r> {
 }
 
 /// Answers a read-only request at a node.
-pub fn look(swarm: &Swarm, at: NodeId, request: &Request) -> Response {
+pub(crate) fn look(swarm: &Swarm, at: NodeId, request: &Request) -> Response {
     ParsedRequest::parse(swarm, at, request)
         .and_then(|parsed| read::answer(swarm, &parsed))
         .unwrap_or_else(Response::from)

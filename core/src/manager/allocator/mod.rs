@@ -169,7 +169,7 @@ impl Allocator {
 
     /// Handles a change in the store.
     #[inline]
-    pub fn on_change(&mut self, change: &Change) {
+    pub(crate) fn on_change(&mut self, change: &Change) {
         match change {
             Change::Task(delta) => self.on_task(delta),
             Change::Cluster(delta) => self.addresses.set_pools(&delta.object().founding),
@@ -238,7 +238,7 @@ impl Allocator {
     }
 
     /// Handles the end of a transaction.
-    pub fn on_commit(&mut self, context: &mut Context) {
+    pub(crate) fn on_commit(&mut self, context: &mut Context) {
         for work in std::mem::take(&mut self.work) {
             match work {
                 Work::NetworkCreated(id) => self.allocate_network(context, id),

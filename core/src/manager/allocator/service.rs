@@ -39,7 +39,7 @@ impl Allocator {
     }
 
     /// A network of the service that has no free address, if there is one.
-    pub fn full_network(&self, service: &Service) -> Option<NetworkId> {
+    pub(crate) fn full_network(&self, service: &Service) -> Option<NetworkId> {
         let mut networks = self.wanted_networks(service)?.into_iter();
         networks.find(|network| self.addresses.is_full(*network))
     }

@@ -13,15 +13,14 @@ const CERTIFICATE_EXPIRY_MIN_NS: u64 = HOUR;
 
 /// The secrets that an update rotates.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the fields are the secrets")]
-pub struct Rotation {
+pub(crate) struct Rotation {
     pub worker_token: bool,
     pub manager_token: bool,
     pub manager_unlock_key: bool,
 }
 
 /// Updates the settings of the swarm, if the client has seen their latest version.
-pub fn update_cluster(
+pub(crate) fn update_cluster(
     context: &mut Context,
     seen: Version,
     spec: ClusterSpec,

@@ -21,7 +21,7 @@ use crate::state::model::{
 use crate::state::store::{Store, Transaction};
 
 /// The common interface of secrets and configs.
-pub trait DataObject: Clone + Sized + 'static {
+pub(crate) trait DataObject: Clone + Sized + 'static {
     /// The type of its ID.
     type Id: Copy + Into<ObjectId>;
     /// The name of the kind in messages.
@@ -138,7 +138,10 @@ data_object!(
 );
 
 /// Creates a secret or a config.
-pub fn create_data<T: DataObject>(context: &mut Context, object: T) -> Result<T::Id, ControlError> {
+pub(crate) fn create_data<T: DataObject>(
+    context: &mut Context,
+    object: T,
+) -> Result<T::Id, ControlError> {
     if object.data().is_empty() || object.data().len() >= T::BYTES_END {
         // A wrong name is reported before a wrong size.
         check_name(&object.annotations().name)?;
@@ -153,7 +156,7 @@ pub fn create_data<T: DataObject>(context: &mut Context, object: T) -> Result<T:
 
 /// Creates a secret or a config without validating its data. Empty data is unknown data, such as
 /// that of a secret of a real cluster.
-pub fn create_data_of_any_size<T: DataObject>(
+pub(crate) fn create_data_of_any_size<T: DataObject>(
     context: &mut Context,
     object: T,
 ) -> Result<T::Id, ControlError> {
@@ -197,7 +200,7 @@ fn check_name(name: &str) -> Result<(), ControlError> {
 }
 
 /// Updates the labels of a secret or a config. The name and the data must stay the same.
-pub fn update_data<T: DataObject>(
+pub(crate) fn update_data<T: DataObject>(
     context: &mut Context,
     id: T::Id,
     seen: Version,
@@ -232,7 +235,10 @@ pub fn update_data<T: DataObject>(
 }
 
 /// Removes a secret or a config that no service uses.
-pub fn remove_data<T: DataObject>(context: &mut Context, id: T::Id) -> Result<(), ControlError> {
+pub(crate) fn remove_data<T: DataObject>(
+    context: &mut Context,
+    id: T::Id,
+) -> Result<(), ControlError> {
     let Some(object) = T::get(&context.store, id) else {
         return Err(not_found::<T>(context, id));
     };

@@ -9,7 +9,6 @@ use crate::base::classified::Classified;
 
 /// The code of a gRPC status, as far as the control API and engines use it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the names are gRPC's own")]
 pub enum GrpcCode {
     Unknown,
     InvalidArgument,
@@ -41,7 +40,7 @@ impl GrpcCode {
     }
 
     /// The HTTP status with which an engine answers.
-    pub const fn http_status(self) -> u16 {
+    pub(crate) const fn http_status(self) -> u16 {
         match self {
             Self::InvalidArgument | Self::FailedPrecondition => 400,
             Self::Unauthenticated => 401,
@@ -91,7 +90,7 @@ impl ControlError {
     }
 
     /// Another manager became the leader before a majority accepted the write.
-    pub fn lost_leader() -> Self {
+    pub(crate) fn lost_leader() -> Self {
         let message = "raft: failed to process the request: node lost leader status";
         Self::new(GrpcCode::Unknown, message)
     }
@@ -152,7 +151,7 @@ impl Refusal {
     }
 
     /// An error that the docker client finds before it sends the request.
-    pub fn by_client(message: impl Into<String>) -> Self {
+    pub(crate) fn by_client(message: impl Into<String>) -> Self {
         Self {
             is_by_client: true,
             ..Self::invalid(message)
@@ -177,7 +176,7 @@ impl Refusal {
     }
 
     /// Whether the named object does not exist.
-    pub fn is_not_found(&self) -> bool {
+    pub(crate) fn is_not_found(&self) -> bool {
         self.code == GrpcCode::NotFound
     }
 }

@@ -12,7 +12,10 @@ use crate::state::model::{
 };
 
 /// Creates a network. The allocator assigns its addresses.
-pub fn create_network(context: &mut Context, spec: NetworkSpec) -> Result<NetworkId, ControlError> {
+pub(crate) fn create_network(
+    context: &mut Context,
+    spec: NetworkSpec,
+) -> Result<NetworkId, ControlError> {
     check(&spec)?;
 
     let store = &context.store;
@@ -102,7 +105,7 @@ fn check_ipam_config(config: &IpamConfig) -> Result<(), ControlError> {
 }
 
 /// Removes a network, if nothing uses it any more.
-pub fn remove_network(context: &mut Context, id: NetworkId) -> Result<(), ControlError> {
+pub(crate) fn remove_network(context: &mut Context, id: NetworkId) -> Result<(), ControlError> {
     let text = context.ids.text(id);
     let store = &context.store;
     let Some(network) = store.network(id) else {

@@ -12,7 +12,7 @@ use crate::state::model::{
 const MESSAGE_ORPHANED: Text = Text::constant("Task belonged to a node that has been deleted");
 
 /// Updates the spec of a node, if the client has seen its latest version.
-pub fn update_node(
+pub(crate) fn update_node(
     context: &mut Context,
     id: NodeId,
     seen: Version,
@@ -36,7 +36,11 @@ pub fn update_node(
 }
 
 /// Refuses to demote the last manager, or one without which the others would lose their quorum.
-pub fn check_demotion(context: &Context, node: &Node, spec: &NodeSpec) -> Result<(), ControlError> {
+pub(crate) fn check_demotion(
+    context: &Context,
+    node: &Node,
+    spec: &NodeSpec,
+) -> Result<(), ControlError> {
     let is_demoted =
         node.spec.desired_role == NodeRole::Manager && spec.desired_role == NodeRole::Worker;
     if !is_demoted {
@@ -90,7 +94,11 @@ fn check_removal(context: &Context, id: NodeId, force: bool) -> Result<(), Contr
 }
 
 /// Removes a node, and orphans its tasks in the same transaction.
-pub fn remove_node(context: &mut Context, id: NodeId, force: bool) -> Result<(), ControlError> {
+pub(crate) fn remove_node(
+    context: &mut Context,
+    id: NodeId,
+    force: bool,
+) -> Result<(), ControlError> {
     check_removal(context, id, force)?;
 
     let unfinished_tasks: Vec<_> = context

@@ -290,7 +290,7 @@ fn swap_specs(service: &mut Service, previous: Arc<ServiceSpec>) {
 }
 
 /// Removes a service. The orchestrator removes its tasks.
-pub fn remove_service(context: &mut Context, id: ServiceId) -> Result<(), ControlError> {
+pub(crate) fn remove_service(context: &mut Context, id: ServiceId) -> Result<(), ControlError> {
     let was_deleted = context
         .store
         .update(context.now, |tx| Ok::<_, ()>(tx.delete_service(id)));

@@ -8,7 +8,10 @@ use crate::state::context::Context;
 use crate::state::model::{Volume, VolumeAvailability};
 
 /// Creates a volume. The plugin provisions it later.
-pub fn create_volume(context: &mut Context, volume: Volume) -> Result<VolumeId, ControlError> {
+pub(crate) fn create_volume(
+    context: &mut Context,
+    volume: Volume,
+) -> Result<VolumeId, ControlError> {
     if volume.annotations.name.is_empty() {
         return Err(ControlError::invalid("meta: name must be provided"));
     }
@@ -52,7 +55,7 @@ fn check_secrets_exist(context: &Context, volume: &Volume) -> Result<(), Control
 }
 
 /// Changes the availability of a volume. Its other fields are immutable.
-pub fn update_volume(
+pub(crate) fn update_volume(
     context: &mut Context,
     id: VolumeId,
     availability: VolumeAvailability,
@@ -64,7 +67,11 @@ pub fn update_volume(
 }
 
 /// Removes a volume once its plugin has deleted it; `force` removes it at once.
-pub fn remove_volume(context: &mut Context, id: VolumeId, force: bool) -> Result<(), ControlError> {
+pub(crate) fn remove_volume(
+    context: &mut Context,
+    id: VolumeId,
+    force: bool,
+) -> Result<(), ControlError> {
     let volume = context.store.volume(id);
     if !force && volume.is_some_and(|volume| !volume.publish_status.is_empty()) {
         let message = "volume is still in use";

@@ -28,11 +28,11 @@ use crate::state::store::{Change, Delta};
 /// Assignment changes are sent when there have been no more for this long (`batchingWaitTime`).
 pub const ASSIGNMENT_BATCH_WAIT_NS: u64 = 100 * MILLISECOND;
 /// A larger number of changes is sent immediately (`modificationBatchLimit`).
-pub const ASSIGNMENT_BATCH_MAX: usize = 100;
+pub(crate) const ASSIGNMENT_BATCH_MAX: usize = 100;
 /// Interval at which reports are written (`maxBatchInterval`).
-pub const REPORT_BATCH_INTERVAL_NS: u64 = 100 * MILLISECOND;
+pub(crate) const REPORT_BATCH_INTERVAL_NS: u64 = 100 * MILLISECOND;
 /// A larger number of reports is written immediately (`maxBatchItems`).
-pub const REPORT_BATCH_MAX: usize = 10_000;
+pub(crate) const REPORT_BATCH_MAX: usize = 10_000;
 const MESSAGE_UNKNOWN: &str = "Node moved to \"unknown\" state due to leadership change in cluster";
 const MESSAGE_UNKNOWN_DOWN: &str = "heartbeat failure for node in \"unknown\" state";
 /// A report delay that suits recorded durations, which already include the wait for a batch.
@@ -74,7 +74,7 @@ impl Dispatcher {
     }
 
     /// Handles a change in the store.
-    pub fn on_change(&mut self, context: &mut Context, change: &Change) {
+    pub(crate) fn on_change(&mut self, context: &mut Context, change: &Change) {
         match change {
             Change::Cluster(Delta::Updated { new, .. }) => {
                 self.heartbeat.set(&new.spec.dispatcher, context.now);
@@ -131,7 +131,11 @@ impl Dispatcher {
     }
 
     /// The assignment changes for a node, if they are due.
-    pub fn take_assignments(&mut self, context: &mut Context, node: NodeId) -> Option<Assignments> {
+    pub(crate) fn take_assignments(
+        &mut self,
+        context: &mut Context,
+        node: NodeId,
+    ) -> Option<Assignments> {
         let outgoing = self.outgoing.get(&node)?;
         if context.now < outgoing.due_at {
             context
@@ -209,7 +213,7 @@ impl Dispatcher {
     }
 
     /// Marks a node DOWN when its heartbeat timeout is over.
-    pub fn on_silent(&mut self, context: &mut Context, node: NodeId) {
+    pub(crate) fn on_silent(&mut self, context: &mut Context, node: NodeId) {
         if self.silent.remove(&node).is_none() || context.store.node(node).is_none() {
             return;
         }
@@ -236,7 +240,7 @@ impl Dispatcher {
     }
 
     /// Marks nodes UNKNOWN after a leader election and starts their timeouts.
-    pub fn take_over(&mut self, context: &mut Context) {
+    pub(crate) fn take_over(&mut self, context: &mut Context) {
         let nodes: Vec<(NodeId, NodeState)> = context
             .store
             .nodes()
@@ -282,7 +286,7 @@ impl Dispatcher {
 
     /// Marks the tasks of a node that has been DOWN for too long as ORPHANED
     /// (`moveTasksToOrphaned`).
-    pub fn on_orphan_timeout(&mut self, context: &mut Context, node: NodeId) {
+    pub(crate) fn on_orphan_timeout(&mut self, context: &mut Context, node: NodeId) {
         self.silent.remove(&node);
         let now = context.now;
         let tasks: Vec<TaskId> = context
@@ -356,7 +360,7 @@ impl Dispatcher {
     }
 
     /// Writes the collected reports.
-    pub fn on_timer(&mut self, context: &mut Context) {
+    pub(crate) fn on_timer(&mut self, context: &mut Context) {
         self.is_armed = false;
         self.apply_reports(context);
     }

@@ -26,7 +26,7 @@ const MESSAGE_REJECTED: Text = Text::constant("task rejected by constraint enfor
 pub(crate) const ERR_REJECTED: Text = Text::constant("assigned node no longer meets constraints");
 
 /// Checks all nodes. Called when a leader starts.
-pub fn start(context: &mut Context) {
+pub(crate) fn start(context: &mut Context) {
     let nodes: Vec<Arc<Node>> = context.store.nodes().cloned().collect();
     for node in nodes {
         reject_noncompliant(context, &node);
@@ -34,7 +34,7 @@ pub fn start(context: &mut Context) {
 }
 
 /// Handles a change in the store.
-pub fn on_change(context: &mut Context, change: &Change) {
+pub(crate) fn on_change(context: &mut Context, change: &Change) {
     if let Change::Node(Delta::Updated { new, .. }) = change {
         reject_noncompliant(context, new);
     }

@@ -7,7 +7,7 @@ use crate::state::model::{Service, SpecPart, Task, TaskSpec, TaskState};
 use crate::state::store::Store;
 
 /// Whether a task has to be replaced to match its service.
-pub fn is_task_dirty(store: &Store, ids: &IdTexts, service: &Service, task: &Task) -> bool {
+pub(crate) fn is_task_dirty(store: &Store, ids: &IdTexts, service: &Service, task: &Task) -> bool {
     if task.spec_version == Some(service.spec_version) {
         return false;
     }

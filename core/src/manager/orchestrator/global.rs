@@ -103,7 +103,7 @@ impl GlobalOrchestrator {
 
     /// Handles a change in the store.
     #[inline]
-    pub fn on_change(&mut self, context: &mut Context, change: &Change) {
+    pub(crate) fn on_change(&mut self, context: &mut Context, change: &Change) {
         self.restart.on_change(context, change);
         match change {
             Change::Service(delta) if is_global(delta.object()) => {
@@ -125,7 +125,7 @@ impl GlobalOrchestrator {
     }
 
     /// Lets updates react to a transaction, after the tasks that ended in it have been replaced.
-    pub fn watch_updates(&mut self, context: &mut Context, changes: &[Change]) {
+    pub(crate) fn watch_updates(&mut self, context: &mut Context, changes: &[Change]) {
         self.updates.on_commit(context, &mut self.restart, changes);
     }
 

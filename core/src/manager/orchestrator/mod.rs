@@ -11,17 +11,17 @@
 //! - [`task_init`]: adopts existing tasks when a new leader starts.
 //! - [`task`], [`service`], [`slot`], [`dirty`]: shared helpers.
 
-pub mod constraint_enforcer;
-pub mod dirty;
-pub mod global;
-pub mod jobs;
+pub(crate) mod constraint_enforcer;
+pub(crate) mod dirty;
+pub(crate) mod global;
+pub(crate) mod jobs;
 mod removal;
-pub mod replicated;
-pub mod restart;
-pub mod service;
-pub mod slot;
-pub mod task;
-pub mod task_init;
-pub mod task_reaper;
-pub mod update;
-pub mod volume_enforcer;
+pub(crate) mod replicated;
+pub(crate) mod restart;
+pub(crate) mod service;
+pub(crate) mod slot;
+pub(crate) mod task;
+pub(crate) mod task_init;
+pub(crate) mod task_reaper;
+pub(crate) mod update;
+pub(crate) mod volume_enforcer;

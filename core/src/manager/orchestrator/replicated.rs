@@ -82,7 +82,7 @@ impl ReplicatedOrchestrator {
 
     /// Handles a change in the store.
     #[inline]
-    pub fn on_change(&mut self, context: &mut Context, change: &Change) {
+    pub(crate) fn on_change(&mut self, context: &mut Context, change: &Change) {
         self.restart.on_change(context, change);
         match change {
             Change::Service(delta) => self.service_changed(context, delta),
@@ -143,7 +143,7 @@ impl ReplicatedOrchestrator {
     }
 
     /// Handles the end of a transaction.
-    pub fn on_commit(&mut self, context: &mut Context) {
+    pub(crate) fn on_commit(&mut self, context: &mut Context) {
         self.tick_tasks(context);
         for id in std::mem::take(&mut self.reconcile_services) {
             if let Some(service) = context.store.service(id).cloned() {
@@ -153,7 +153,7 @@ impl ReplicatedOrchestrator {
     }
 
     /// Lets updates react to a transaction, after the tasks that ended in it have been replaced.
-    pub fn watch_updates(&mut self, context: &mut Context, changes: &[Change]) {
+    pub(crate) fn watch_updates(&mut self, context: &mut Context, changes: &[Change]) {
         self.updates.on_commit(context, &mut self.restart, changes);
     }
 

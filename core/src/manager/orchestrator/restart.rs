@@ -21,7 +21,7 @@ use crate::state::model::{
 use crate::state::store::{Change, Delta, Store, Transaction};
 
 /// Maximum time that a replacement waits for the old task to stop.
-pub const OLD_TASK_TIMEOUT_NS: u64 = MINUTE;
+pub(crate) const OLD_TASK_TIMEOUT_NS: u64 = MINUTE;
 
 /// Replaces the tasks of one orchestrator.
 #[derive(Clone, Debug, Default)]
@@ -130,7 +130,7 @@ impl RestartSupervisor {
 
     /// Replaces several tasks in one batch. Skips tasks that should no longer run and those for
     /// which `service_of`, which may write, returns none.
-    pub fn restart_all(
+    pub(crate) fn restart_all(
         &mut self,
         context: &mut Context,
         tasks: BTreeSet<TaskId>,
@@ -163,7 +163,7 @@ impl RestartSupervisor {
 
     /// Delays the start of a task until the delay is over and the old task `waits_for` has stopped
     /// or timed out (`DelayStart`). Replaces an earlier delayed start of the task.
-    pub fn delay_start(
+    pub(crate) fn delay_start(
         &mut self,
         queue: &mut EventQueue<Event>,
         now: SimTime,
@@ -210,20 +210,20 @@ impl RestartSupervisor {
     }
 
     /// Cancels a delayed start and its timers.
-    pub fn cancel(&mut self, queue: &mut EventQueue<Event>, task: TaskId) {
+    pub(crate) fn cancel(&mut self, queue: &mut EventQueue<Event>, task: TaskId) {
         if let Some(delay) = self.remove(task) {
             delay.disarm(queue);
         }
     }
 
     /// Whether the start of a task is still delayed.
-    pub fn is_delayed(&self, task: TaskId) -> bool {
+    pub(crate) fn is_delayed(&self, task: TaskId) -> bool {
         self.delays.contains(task.0)
     }
 
     /// The number of delayed starts that are over. While it is unchanged, nothing that waits for
     /// one can continue.
-    pub fn ended_starts(&self) -> u64 {
+    pub(crate) fn ended_starts(&self) -> u64 {
         self.ended_starts
     }
 
@@ -251,12 +251,12 @@ impl RestartSupervisor {
     }
 
     /// Drops the restart history of a deleted service.
-    pub fn forget_service(&mut self, service: ServiceId) {
+    pub(crate) fn forget_service(&mut self, service: ServiceId) {
         self.history.remove(&service);
     }
 
     /// Handles the end of a restart delay.
-    pub fn on_delay_over(&mut self, context: &mut Context, task: TaskId, generation: u32) {
+    pub(crate) fn on_delay_over(&mut self, context: &mut Context, task: TaskId, generation: u32) {
         if let Some(delay) = self.delays.get_mut(task.0)
             && delay.generation == generation
         {
@@ -268,7 +268,12 @@ impl RestartSupervisor {
     }
 
     /// Handles the timeout of waiting for an old task.
-    pub fn on_old_task_timeout(&mut self, context: &mut Context, task: TaskId, generation: u32) {
+    pub(crate) fn on_old_task_timeout(
+        &mut self,
+        context: &mut Context,
+        task: TaskId,
+        generation: u32,
+    ) {
         if let Some(delay) = self.delays.get_mut(task.0)
             && delay.generation == generation
         {
@@ -284,7 +289,7 @@ impl RestartSupervisor {
 
     /// Notices old tasks that have stopped or whose node is lost.
     #[inline]
-    pub fn on_change(&mut self, context: &mut Context, change: &Change) {
+    pub(crate) fn on_change(&mut self, context: &mut Context, change: &Change) {
         if !self.awaited.is_empty() {
             self.check_awaited(context, change);
         }
@@ -407,7 +412,7 @@ impl RestartSupervisor {
     }
 
     /// Whether the restart policy allows a replacement for a task that ended.
-    pub fn should_restart(&self, task: &Task, service: &Service) -> bool {
+    pub(crate) fn should_restart(&self, task: &Task, service: &Service) -> bool {
         let policy = restart_policy(task);
         let is_complete = task.status.state == TaskState::Complete;
         let meets_condition = match policy.condition {
@@ -487,7 +492,7 @@ fn is_before_window(instant: SimTime, window_ns: u64, end: SimTime) -> bool {
 }
 
 /// Allows a task to run, if it is waiting for that (`StartNow`).
-pub fn start_now(tx: &mut Transaction<'_>, id: TaskId) {
+pub(crate) fn start_now(tx: &mut Transaction<'_>, id: TaskId) {
     let Some(task) = tx.store().task(id) else {
         return;
     };

@@ -5,7 +5,7 @@ use crate::state::context::Context;
 use crate::state::model::TaskState;
 
 /// Marks all tasks of a deleted service for removal (`SetServiceTasksRemove`).
-pub fn remove_tasks_of_service(context: &mut Context, service: ServiceId) {
+pub(crate) fn remove_tasks_of_service(context: &mut Context, service: ServiceId) {
     let tasks: Vec<TaskId> = context
         .store
         .tasks_of_service(service)

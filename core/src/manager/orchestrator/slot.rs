@@ -39,7 +39,7 @@ impl Slot {
 /// remaining tasks stay spread over the nodes. Slots without a node or with several tasks are
 /// removed first. Upstream's sorts are unstable for more than 12 slots; here ties are decided by
 /// running state, then by slot number.
-pub fn sort_for_removal(slots: &mut [Slot]) {
+pub(crate) fn sort_for_removal(slots: &mut [Slot]) {
     slots.order_by_key(|slot| (!slot.is_running(), slot.key));
 
     let mut counts: BTreeMap<NodeId, u32> = BTreeMap::new();
@@ -64,7 +64,7 @@ pub fn sort_for_removal(slots: &mut [Slot]) {
 
 /// The tasks that keep a slot alive (`UpdatableTasksInSlot`): those that should run, or else the
 /// latest one if its restart policy allows no replacement.
-pub fn updatable_tasks(
+pub(crate) fn updatable_tasks(
     restart: &RestartSupervisor,
     service: &Service,
     tasks: &[Arc<Task>],

@@ -62,25 +62,25 @@ pub fn new_task(
 }
 
 /// Whether a node can run no tasks: it is deleted, DOWN or drained.
-pub fn is_invalid_node(node: Option<&Arc<Node>>) -> bool {
+pub(crate) fn is_invalid_node(node: Option<&Arc<Node>>) -> bool {
     node.is_none_or(|node| {
         node.status.state == NodeState::Down || node.spec.availability == Availability::Drain
     })
 }
 
 /// Whether a task is on a node that is deleted, DOWN or drained.
-pub fn is_on_invalid_node(store: &Store, task: &Task) -> bool {
+pub(crate) fn is_on_invalid_node(store: &Store, task: &Task) -> bool {
     task.node_id
         .is_some_and(|node| is_invalid_node(store.node(node)))
 }
 
 /// The restart policy of a task, with defaults.
-pub fn restart_policy(task: &Task) -> RestartPolicy {
+pub(crate) fn restart_policy(task: &Task) -> RestartPolicy {
     task.spec.restart.unwrap_or_default()
 }
 
 /// Sets the desired state to SHUTDOWN, unless it is already that or higher.
-pub fn shut_down(tx: &mut Transaction<'_>, id: TaskId) {
+pub(crate) fn shut_down(tx: &mut Transaction<'_>, id: TaskId) {
     let task = tx.store().task(id);
     if task.is_some_and(|task| task.desired_state < TaskState::Shutdown) {
         tx.update_task(id, |task| task.desired_state = TaskState::Shutdown);
@@ -88,12 +88,12 @@ pub fn shut_down(tx: &mut Transaction<'_>, id: TaskId) {
 }
 
 /// Parses placement constraints. If one is invalid, none apply.
-pub fn parse_constraints(expressions: &[String]) -> Vec<Constraint> {
+pub(crate) fn parse_constraints(expressions: &[String]) -> Vec<Constraint> {
     constraint::parse_all(expressions).unwrap_or_default()
 }
 
 /// Whether a node meets all constraints.
-pub fn node_meets(constraints: &[Constraint], node: &Node, ids: &IdTexts) -> bool {
+pub(crate) fn node_meets(constraints: &[Constraint], node: &Node, ids: &IdTexts) -> bool {
     if constraints.is_empty() {
         return true;
     }

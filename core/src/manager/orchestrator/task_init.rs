@@ -20,7 +20,7 @@ use crate::state::store::Transaction;
 /// and rebuilds the restart history of their slots. Deletes the tasks of any service that is gone.
 ///
 /// `fix` is first called for each adopted task. It may write, or mark the task for a restart.
-pub fn check_tasks(
+pub(crate) fn check_tasks(
     context: &mut Context,
     restart: &mut RestartSupervisor,
     is_related: impl Fn(&Service) -> bool,

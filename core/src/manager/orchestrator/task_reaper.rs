@@ -15,9 +15,9 @@ use crate::state::model::{SlotKey, Task, TaskState};
 use crate::state::store::{Change, Delta, Store};
 
 /// How long changes are collected (`reaperBatchingInterval`).
-pub const BATCH_INTERVAL_NS: u64 = 250 * MILLISECOND;
+pub(crate) const BATCH_INTERVAL_NS: u64 = 250 * MILLISECOND;
 /// A larger number of changes is processed immediately (`maxDirty`).
-pub const DIRTY_COUNT_MAX: usize = 1000;
+pub(crate) const DIRTY_COUNT_MAX: usize = 1000;
 
 /// The leader's task reaper.
 #[derive(Clone, Debug, Default)]
@@ -60,7 +60,7 @@ impl TaskReaper {
 
     /// Handles a change in the store.
     #[inline]
-    pub fn on_change(&mut self, change: &Change) {
+    pub(crate) fn on_change(&mut self, change: &Change) {
         match change {
             Change::Task(Delta::Created(task)) => {
                 self.saw_change = true;
@@ -81,7 +81,7 @@ impl TaskReaper {
 
     /// Handles the end of a transaction: starts the timer, or cleans up at once if there are many
     /// changes.
-    pub fn on_commit(&mut self, context: &mut Context) {
+    pub(crate) fn on_commit(&mut self, context: &mut Context) {
         if !std::mem::take(&mut self.saw_change) {
             return;
         }
@@ -95,7 +95,7 @@ impl TaskReaper {
     }
 
     /// Cleans up when the timer fires.
-    pub fn on_timer(&mut self, context: &mut Context) {
+    pub(crate) fn on_timer(&mut self, context: &mut Context) {
         self.timer = None;
         self.clean(context);
     }

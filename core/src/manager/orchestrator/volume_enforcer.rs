@@ -16,7 +16,7 @@ const MESSAGE_REJECTED: Text = Text::constant("task rejected by volume enforcer"
 const ERR_REJECTED: Text = Text::constant("attached to volume which is being drained");
 
 /// Checks all volumes. Called when a leader starts.
-pub fn start(context: &mut Context) {
+pub(crate) fn start(context: &mut Context) {
     let volumes: Vec<Arc<Volume>> = context.store.volumes().cloned().collect();
     for volume in volumes {
         reject_noncompliant(context, &volume);
@@ -24,7 +24,7 @@ pub fn start(context: &mut Context) {
 }
 
 /// Handles a change in the store.
-pub fn on_change(context: &mut Context, change: &Change) {
+pub(crate) fn on_change(context: &mut Context, change: &Change) {
     if let Change::Volume(Delta::Updated { new, .. }) = change {
         reject_noncompliant(context, new);
     }

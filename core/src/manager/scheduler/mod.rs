@@ -16,13 +16,13 @@
 //! Difference: upstream keeps deleted tasks in its queue, where they can briefly take up resources;
 //! here they are removed.
 
-pub mod explain;
-pub mod filters;
-pub mod generic;
-pub mod order;
-pub mod placement;
-pub mod view;
-pub mod volumes;
+pub(crate) mod explain;
+pub(crate) mod filters;
+pub(crate) mod generic;
+pub(crate) mod order;
+pub(crate) mod placement;
+pub(crate) mod view;
+pub(crate) mod volumes;
 
 mod alike;
 mod counts;
@@ -53,9 +53,9 @@ use queue::TaskQueue;
 use view::SchedulerView;
 
 /// Commits closer together than this are handled in one round (`commitDebounceGap`).
-pub const COMMIT_DEBOUNCE_GAP_NS: u64 = 50 * MILLISECOND;
+pub(crate) const COMMIT_DEBOUNCE_GAP_NS: u64 = 50 * MILLISECOND;
 /// The maximum debounce time (`maxLatency`).
-pub const LATENCY_MAX_NS: u64 = SECOND;
+pub(crate) const LATENCY_MAX_NS: u64 = SECOND;
 
 const MESSAGE_ASSIGNED: Text = Text::constant("scheduler assigned task to node");
 const MESSAGE_CONFIRMED: Text =
@@ -104,7 +104,7 @@ impl Scheduler {
     }
 
     /// Creates a scheduler with a view of the store, without deciding anything.
-    pub fn observing(store: &Store) -> Self {
+    pub(crate) fn observing(store: &Store) -> Self {
         let mut scheduler = Self::default();
         for volume in store.volumes() {
             scheduler.view.volumes_mut().add(volume);
@@ -161,7 +161,7 @@ impl Scheduler {
 
     /// Handles a change in the store.
     #[inline]
-    pub fn on_change(&mut self, change: &Change, now: SimTime) {
+    pub(crate) fn on_change(&mut self, change: &Change, now: SimTime) {
         match change {
             Change::Task(delta) => {
                 self.is_tick_required |= match delta {
@@ -177,7 +177,7 @@ impl Scheduler {
     }
 
     /// Handles the end of a transaction: debounces, or runs a round.
-    pub fn on_commit(&mut self, context: &mut Context) {
+    pub(crate) fn on_commit(&mut self, context: &mut Context) {
         let started_at = self
             .debounce
             .map_or(context.now, |debounce| debounce.started_at);
@@ -199,7 +199,7 @@ impl Scheduler {
     }
 
     /// Runs a round if the debounce period is over.
-    pub fn on_timer(&mut self, context: &mut Context) {
+    pub(crate) fn on_timer(&mut self, context: &mut Context) {
         self.is_timer_armed = false;
         let Some(debounce) = self.debounce else {
             return;

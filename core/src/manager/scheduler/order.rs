@@ -13,11 +13,11 @@ const ACTIVE_TASKS_SHIFT: u32 = 32;
 /// The sort key of a node, packed into one number for fast comparison, 32 bits each: failures (0
 /// below the limit), active tasks of the service, all active tasks, rank.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct OrderKey(u128);
+pub(crate) struct OrderKey(u128);
 
 impl OrderKey {
     /// Creates the key of a node.
-    pub fn new(failures: u32, service_tasks: u32, active_tasks: u32, rank: u32) -> Self {
+    pub(crate) fn new(failures: u32, service_tasks: u32, active_tasks: u32, rank: u32) -> Self {
         let failures = if failures >= FAILURE_COUNT_MAX {
             failures
         } else {
@@ -32,35 +32,35 @@ impl OrderKey {
     }
 
     /// Recent failures of the service; 0 below the limit from which they count.
-    pub fn failures(self) -> u32 {
+    pub(crate) fn failures(self) -> u32 {
         self.part(FAILURES_SHIFT)
     }
 
     /// Active tasks of the service.
-    pub fn service_tasks(self) -> u32 {
+    pub(crate) fn service_tasks(self) -> u32 {
         self.part(SERVICE_TASKS_SHIFT)
     }
 
     /// All active tasks.
-    pub fn active_tasks(self) -> u32 {
+    pub(crate) fn active_tasks(self) -> u32 {
         self.part(ACTIVE_TASKS_SHIFT)
     }
 
     /// The tie-breaker.
-    pub fn rank(self) -> u32 {
+    pub(crate) fn rank(self) -> u32 {
         self.part(0)
     }
 
     /// Whether a node is strictly better than another, ignoring the rank.
     #[inline]
-    pub fn is_better_than(self, other: Self) -> bool {
+    pub(crate) fn is_better_than(self, other: Self) -> bool {
         self.0 >> ACTIVE_TASKS_SHIFT < other.0 >> ACTIVE_TASKS_SHIFT
     }
 
     /// The key of the same node with one more task of the service.
     #[inline]
     #[must_use]
-    pub fn with_one_more(self) -> Self {
+    pub(crate) fn with_one_more(self) -> Self {
         Self(self.0 + (1 << SERVICE_TASKS_SHIFT) + (1 << ACTIVE_TASKS_SHIFT))
     }
 

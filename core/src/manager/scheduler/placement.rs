@@ -25,7 +25,7 @@ use crate::state::model::{GenericResource, Task, VolumeAttachment};
 
 /// A placed task.
 #[derive(Clone, Debug)]
-pub struct PlacedTask {
+pub(crate) struct PlacedTask {
     /// The task before it was placed.
     pub task: Arc<Task>,
     /// The node of the task.
@@ -36,7 +36,7 @@ pub struct PlacedTask {
 
 /// The named resources of a placed task. Few tasks have any, so they are kept out of line.
 #[derive(Clone, Debug)]
-pub struct Claims {
+pub(crate) struct Claims {
     /// Generic resources.
     pub generic: Vec<GenericResource>,
     /// Cluster volumes.
@@ -54,7 +54,7 @@ impl Claims {
 }
 
 /// Observes how a group is placed. The default methods do nothing.
-pub trait Observer {
+pub(crate) trait Observer {
     /// A new group is started.
     fn group_begins(&mut self) {}
 
@@ -76,13 +76,13 @@ pub trait Observer {
 
 /// An observer that does nothing.
 #[derive(Debug)]
-pub struct Unobserved;
+pub(crate) struct Unobserved;
 
 impl Observer for Unobserved {}
 
 /// A task that is about to be placed, and the state before that.
 #[derive(Clone, Copy, Debug)]
-pub struct Placing<'p> {
+pub(crate) struct Placing<'p> {
     /// The task.
     pub task: &'p Task,
     /// The node that it is assigned to.
@@ -126,7 +126,7 @@ pub enum Turn {
 
 /// A request to a branch of the spread tree.
 #[derive(Clone, Copy, Debug)]
-pub struct BranchAsked<'b> {
+pub(crate) struct BranchAsked<'b> {
     /// 0 for the first spread preference.
     pub level: usize,
     /// The label value of the branch.

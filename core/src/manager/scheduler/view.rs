@@ -21,9 +21,9 @@ use crate::state::model::{
 };
 
 /// How long failures are remembered (`manager/scheduler/scheduler.go` monitorFailures).
-pub const FAILURE_WINDOW_NS: u64 = 5 * MINUTE;
+pub(crate) const FAILURE_WINDOW_NS: u64 = 5 * MINUTE;
 /// Nodes with this many recent failures come after all others (`maxFailures`).
-pub const FAILURE_COUNT_MAX: u32 = 5;
+pub(crate) const FAILURE_COUNT_MAX: u32 = 5;
 
 /// The scheduler's view of nodes and tasks.
 #[derive(Clone, Debug, Default)]
@@ -44,7 +44,7 @@ pub struct SchedulerView {
 }
 
 /// Failures are counted per service and spec version.
-pub type FailureKey = (Option<ServiceId>, u64);
+pub(crate) type FailureKey = (Option<ServiceId>, u64);
 
 /// What the scheduler knows about a node.
 #[derive(Clone, Debug)]
@@ -107,7 +107,7 @@ impl SchedulerView {
     }
 
     /// The nodes sorted like [`Self::order`], without using its cache.
-    pub fn ordered_nodes(&self) -> Vec<NodeId> {
+    pub(crate) fn ordered_nodes(&self) -> Vec<NodeId> {
         // Most names differ in their first 16 bytes, which are compared as one number.
         let mut names: Vec<(u128, NodeId)> = self
             .nodes
@@ -175,7 +175,7 @@ impl SchedulerView {
     }
 
     /// Removes a node and everything counted on it.
-    pub fn remove_node(&mut self, id: NodeId) {
+    pub(crate) fn remove_node(&mut self, id: NodeId) {
         self.revision += 1;
         if let Some(entry) = self.nodes.get_mut(id.index()) {
             *entry = None;
@@ -190,12 +190,12 @@ impl SchedulerView {
     }
 
     /// The last seen version of a task.
-    pub fn known_task(&self, id: TaskId) -> Option<&Arc<Task>> {
+    pub(crate) fn known_task(&self, id: TaskId) -> Option<&Arc<Task>> {
         self.tasks.get(id.index())?.task.as_ref()
     }
 
     /// Stores the current version of a task.
-    pub fn remember_task(&mut self, task: Arc<Task>) {
+    pub(crate) fn remember_task(&mut self, task: Arc<Task>) {
         let known = self.known_task_entry(task.id);
         known.task = Some(task);
     }
@@ -211,7 +211,7 @@ impl SchedulerView {
     }
 
     /// Drops the stored version of a task.
-    pub fn forget_task(&mut self, id: TaskId) {
+    pub(crate) fn forget_task(&mut self, id: TaskId) {
         if let Some(entry) = self.tasks.get_mut(id.index()) {
             entry.task = None;
         }
@@ -306,7 +306,7 @@ impl SchedulerView {
     }
 
     /// Records the failure of a task on a node (`taskFailed`).
-    pub fn record_failure(&mut self, key: FailureKey, node: NodeId, now: SimTime) {
+    pub(crate) fn record_failure(&mut self, key: FailureKey, node: NodeId, now: SimTime) {
         if self.node(node).is_none() {
             return;
         }

@@ -10,7 +10,7 @@ use crate::state::registry;
 
 /// The command line of a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ContainerArgv {
+pub(crate) struct ContainerArgv {
     /// The entrypoint, if there is one.
     pub entrypoint: Vec<String>,
     /// The arguments of the entrypoint; without one, the whole command line.
@@ -20,7 +20,7 @@ pub struct ContainerArgv {
 impl ContainerArgv {
     /// The command line of a task's container. A service's entrypoint replaces both parts of the
     /// image's; service arguments replace only the command.
-    pub fn of(settings: &Settings, spec: &TaskSpec) -> Self {
+    pub(crate) fn of(settings: &Settings, spec: &TaskSpec) -> Self {
         let container = &spec.container;
         if !container.command.is_empty() {
             return Self {
@@ -61,7 +61,7 @@ impl ContainerArgv {
     }
 
     /// All words.
-    pub fn words(self) -> Vec<String> {
+    pub(crate) fn words(self) -> Vec<String> {
         [self.entrypoint, self.command].concat()
     }
 }

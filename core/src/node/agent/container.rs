@@ -125,7 +125,6 @@ pub struct Reception {
 
 /// The health status of a container.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the variants are docker's words")]
 pub enum HealthState {
     Starting,
     Healthy,
@@ -156,7 +155,7 @@ impl<'s> StopRequest<'s> {
 impl Container {
     /// When its node starts to route connections to it: when it is running, or healthy if it has a
     /// health check. None if it exits before.
-    pub fn serves_from(&self) -> Option<SimTime> {
+    pub(crate) fn serves_from(&self) -> Option<SimTime> {
         let started_at = self.started_at?;
         let serves_at = match self.health {
             Some(plan) => started_at + plan.healthy_ns?,
@@ -456,7 +455,7 @@ impl Container {
     }
 
     /// Whether the container is being stopped because it is unhealthy.
-    pub const fn is_unhealthy(&self) -> bool {
+    pub(crate) const fn is_unhealthy(&self) -> bool {
         self.is_unhealthy
     }
 
@@ -471,7 +470,7 @@ impl Container {
     }
 
     /// The container's health status at a time, if it has a health check.
-    pub fn health_at(&self, now: SimTime) -> Option<HealthState> {
+    pub(crate) fn health_at(&self, now: SimTime) -> Option<HealthState> {
         let plan = self.health?;
         let started_at = self.started_at?;
         let has_come = |age_ns: Option<u64>| age_ns.is_some_and(|age| started_at + age <= now);
@@ -525,7 +524,7 @@ impl Container {
 
     /// The output in a period, limits included, in order of time. If there is too much, only the
     /// latest lines.
-    pub fn output_between(
+    pub(crate) fn output_between(
         &self,
         output: &[OutputLine],
         from: SimTime,
@@ -544,7 +543,7 @@ impl Container {
     }
 
     /// The time of its next line of output, if nothing else happens to it.
-    pub fn next_output(&self, output: &[OutputLine], now: SimTime) -> Option<SimTime> {
+    pub(crate) fn next_output(&self, output: &[OutputLine], now: SimTime) -> Option<SimTime> {
         let started_at = self.started_at?;
         let next = |output: &OutputLine| {
             let first = started_at + output.after.0;
@@ -652,7 +651,7 @@ fn repeats_between(
 
 /// The hostname inside a container: set by the service, or the first twelve digits of the container
 /// ID.
-pub fn hostname_of(spec: &TaskSpec, seed: u64, task: TaskId) -> String {
+pub(crate) fn hostname_of(spec: &TaskSpec, seed: u64, task: TaskId) -> String {
     match spec.container.hostname.as_str() {
         "" => format!("{:012x}", id_stream(seed, task).next_u64() >> 16),
         name => name.to_owned(),

@@ -131,7 +131,7 @@ impl Container {
 
 /// The most recently removed containers of an engine.
 #[derive(Clone, Debug, Default)]
-pub struct RemovedContainers(VecDeque<(SimTime, Controller)>);
+pub(crate) struct RemovedContainers(VecDeque<(SimTime, Controller)>);
 
 impl RemovedContainers {
     pub(super) fn add(&mut self, at: SimTime, controller: Controller) {

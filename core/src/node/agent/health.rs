@@ -166,7 +166,7 @@ fn unhealthy_age_ns(settings: &Settings, spec: &TaskSpec, healthy_ns: u64, faili
 
 /// A health check that stops a container before its process is ready.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct EarlyStop {
+pub(crate) struct EarlyStop {
     /// The time from its start to the stop, in nanoseconds.
     pub stopped_after_ns: u64,
     /// The time until the process would have been ready, if ever.
@@ -176,7 +176,7 @@ pub struct EarlyStop {
 /// Whether the health check of a task stops every container before it becomes healthy. A check
 /// whose result is only known when it runs counts as passing after the warm-up.
 #[must_use]
-pub fn early_stop(settings: &Settings, spec: &TaskSpec) -> Option<EarlyStop> {
+pub(crate) fn early_stop(settings: &Settings, spec: &TaskSpec) -> Option<EarlyStop> {
     let mut container = Container::default();
     container.plan_health(settings, TaskId(0), spec);
     if container.is_probed {

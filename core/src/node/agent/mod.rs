@@ -37,15 +37,13 @@ mod touched;
 mod volume;
 
 pub(crate) use certain_end::{exits_everywhere, lacks_image_everywhere, may_complete};
-pub use command_line::ContainerArgv;
+pub(crate) use command_line::ContainerArgv;
 use container::ContainerProgram;
 use container::StopRequest;
-pub use container::{Container, HealthState, Reception, container_id, hostname_of};
-pub(crate) use container::{KILLED, UNSEEN};
-pub use container_events::ContainerEvent;
-pub use container_events::RemovedContainers;
-pub use health::{EarlyStop, early_stop};
-pub(crate) use health::{health_command, health_config};
+pub use container::{Container, container_id};
+pub(crate) use container::{HealthState, KILLED, Reception, UNSEEN, hostname_of};
+pub(crate) use container_events::{ContainerEvent, RemovedContainers};
+pub(crate) use health::{EarlyStop, early_stop, health_command, health_config};
 pub(crate) use hidden_cause::HiddenCause;
 pub(crate) use inventory::{check_installed, is_installed};
 pub(crate) use log::LogCursor;
@@ -61,18 +59,17 @@ pub(crate) use pull::{
     DENIED, PullError, connection_error, find as find_image, note_use, origin_of, pull, resolve,
     use_image,
 };
-pub use signal::{KILL, TERM, signal_number};
+pub(crate) use signal::{KILL, TERM, signal_number};
 
 pub(crate) use standalone::{Phase, Standalone, Standalones};
 use timing::boot_ns;
 pub(crate) use touched::TouchedContainers;
-pub use volume::LOCAL;
-pub(crate) use volume::{adopt_volumes, check_path, stays_on_node};
+pub(crate) use volume::{LOCAL, adopt_volumes, check_path, stays_on_node};
 
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, Outlined};
-pub use crate::state::engine::BoundPort;
+pub(crate) use crate::state::engine::BoundPort;
 use crate::state::engine::{StatusReport, signal};
-pub use crate::state::registry::familiar;
+pub(crate) use crate::state::registry::familiar;
 
 use std::sync::Arc;
 
@@ -105,7 +102,7 @@ pub struct Agent {
 
 /// The agents of all nodes.
 #[derive(Clone, Debug, Default)]
-pub struct Agents {
+pub(crate) struct Agents {
     /// Shared, so that a fork only copies the agents that it changes.
     by_node: Vec<Arc<Agent>>,
     /// The containers that no agent manages.
@@ -125,7 +122,7 @@ pub struct Agents {
 
 impl Agents {
     /// The agent of a node, if it has ever been used.
-    pub fn get(&self, node: NodeId) -> Option<&Agent> {
+    pub(crate) fn get(&self, node: NodeId) -> Option<&Agent> {
         self.by_node.get(node.index()).map(|it| &**it)
     }
 
@@ -173,7 +170,7 @@ impl Agents {
     }
 
     /// Whether the machine of a node is powered on; its engine may be stopped.
-    pub fn has_power(&self, node: NodeId) -> bool {
+    pub(crate) fn has_power(&self, node: NodeId) -> bool {
         self.get(node).is_none_or(Agent::has_power)
     }
 }
@@ -234,14 +231,14 @@ pub struct ContainerOf<'a> {
 
 impl ContainerOf<'_> {
     /// The PID of its process; 0 if none is running.
-    pub fn pid_at(&self, now: SimTime) -> u32 {
+    pub(crate) fn pid_at(&self, now: SimTime) -> u32 {
         self.container.pid_at(self.task, now)
     }
 }
 
 impl Agent {
     /// Handles a new or changed assignment.
-    pub fn assign(
+    pub(crate) fn assign(
         &mut self,
         context: &mut Context,
         node: NodeId,
@@ -299,14 +296,14 @@ impl Agent {
     }
 
     /// Drops a task that was deleted from the store, and removes its container.
-    pub fn withdraw(&mut self, context: &mut Context, task: TaskId) {
+    pub(crate) fn withdraw(&mut self, context: &mut Context, task: TaskId) {
         if let Some(manager) = self.tasks.remove(&task) {
             self.removed.add(context.now, manager.remove(context));
         }
     }
 
     /// Drops all tasks that are not listed. The first assignment set of a session is complete.
-    pub fn keep_only(&mut self, context: &mut Context, tasks: &[Arc<Task>]) {
+    pub(crate) fn keep_only(&mut self, context: &mut Context, tasks: &[Arc<Task>]) {
         let kept: BTreeSet<TaskId> = tasks.iter().map(|task| task.id).collect_tree();
         let gone = self.tasks.keys().filter(|id| !kept.contains(id));
         for task in gone.copied().collect::<Vec<_>>() {
@@ -315,7 +312,7 @@ impl Agent {
     }
 
     /// Handles the end of an operation or a change of a container.
-    pub fn on_step(&mut self, context: &mut Context, task: TaskId) -> Vec<StatusReport> {
+    pub(crate) fn on_step(&mut self, context: &mut Context, task: TaskId) -> Vec<StatusReport> {
         let mut reports = Vec::new();
         match self.tasks.get_mut(&task) {
             Some(manager) if manager.binds_ports() => {
@@ -405,7 +402,7 @@ impl Agent {
     }
 
     /// The ports of the machine that the containers of tasks hold.
-    pub fn bound_ports(&self, now: SimTime) -> Vec<BoundPort> {
+    pub(crate) fn bound_ports(&self, now: SimTime) -> Vec<BoundPort> {
         self.tasks
             .values()
             .flat_map(|manager| manager.controller.bound_ports(now))

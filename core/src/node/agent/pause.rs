@@ -25,7 +25,7 @@ impl Pause {
 
 impl Container {
     /// Whether its process is frozen at a time.
-    pub fn is_paused_at(&self, at: SimTime) -> bool {
+    pub(crate) fn is_paused_at(&self, at: SimTime) -> bool {
         let covers = |it: &Pause| it.from <= at && it.until.is_none_or(|until| at < until);
         self.pauses.iter().any(covers) && self.runs_at(at)
     }

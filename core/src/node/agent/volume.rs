@@ -14,7 +14,7 @@ use crate::state::model::{LocalVolume, Mount, MountType, SlotKey, Task, TaskSpec
 use crate::state::template::expand_templates;
 
 /// The driver of volumes on the node's own disk.
-pub const LOCAL: &str = "local";
+pub(crate) const LOCAL: &str = "local";
 
 /// Returns an error if the source of a bind mount does not exist on the node.
 pub(super) fn check_binds(context: &Context, node: NodeId, spec: &TaskSpec) -> Result<(), String> {

@@ -51,7 +51,7 @@ pub enum Owner {
 
 /// The result of a connection attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ConnectResult {
+pub(crate) enum ConnectResult {
     /// A task accepts it.
     Served(TaskId),
     /// The connection is refused: no process is listening.
@@ -115,7 +115,7 @@ impl DataPlane<'_> {
 
     /// Opens a TCP connection. A retry is sent to the same backend that did not answer (`silent`),
     /// as long as the balancing node still knows it.
-    pub fn knock(
+    pub(crate) fn knock(
         &mut self,
         asker: Asker,
         to: Owner,

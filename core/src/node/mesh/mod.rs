@@ -17,14 +17,14 @@ mod table;
 mod trail;
 
 pub(crate) use balancer::{Balancer, has_lost_backends, loses_changed_ports, publishers};
-pub use connect::{Asker, ConnectResult, Owner};
+pub(crate) use connect::{Asker, ConnectResult, Owner};
 pub(crate) use contacts::Contacts;
 pub(crate) use gossip::{
     BackendCandidate, GossipDelays, GossipSilence, GossipUpdate, candidates_of, gossip_max_ns,
     gossip_updates, rejoined_services,
 };
 pub(crate) use names::{NamedService, find_service, networks_of};
-pub use table::BackendTable;
+pub(crate) use table::BackendTable;
 pub(crate) use trail::{Hops, RequestTrail, TrailEnd};
 
 use std::sync::Arc;
@@ -94,7 +94,7 @@ pub struct DataPlane<'s> {
 
 /// The address that a node load-balances.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Side {
+pub(crate) enum Side {
     /// A published port.
     Ingress,
     /// The virtual IP of a service on this network.
@@ -158,7 +158,7 @@ impl Mesh {
     }
 
     /// Replaces the files of a task's container.
-    pub fn set_files(&mut self, task: TaskId, files: Files) {
+    pub(crate) fn set_files(&mut self, task: TaskId, files: Files) {
         self.files.insert(task, files);
     }
 }

@@ -233,7 +233,7 @@ impl<'s> MeshView<'s> {
 
 impl DataPlane<'_> {
     /// Resolves a name as the programs of a container do: by `/etc/hosts`, then by DNS.
-    pub fn resolve_host(&mut self, asker: TaskId, name: &str) -> Option<Vec<Ipv4Addr>> {
+    pub(crate) fn resolve_host(&mut self, asker: TaskId, name: &str) -> Option<Vec<Ipv4Addr>> {
         let changed_file = self
             .mesh
             .files(asker)

@@ -7,7 +7,7 @@ use crate::base::ids::TaskId;
 
 /// The backends that a node knows, newest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct BackendTable {
+pub(crate) struct BackendTable {
     backends: Vec<TableEntry>,
     /// The position of the last used backend; `None` before the first connection.
     last: Option<u32>,
@@ -21,48 +21,9 @@ pub(crate) struct TableEntry {
 }
 
 impl BackendTable {
-    /// Whether there are no backends.
-    pub fn is_empty(&self) -> bool {
-        self.backends.is_empty()
-    }
-
     /// The backends, newest first.
-    pub fn tasks(&self) -> impl Iterator<Item = TaskId> {
+    pub(crate) fn tasks(&self) -> impl Iterator<Item = TaskId> {
         self.backends.iter().map(|backend| backend.task)
-    }
-
-    /// Adds a backend at the front.
-    pub fn add(&mut self, task: TaskId) {
-        if !self.contains(task) {
-            let backend = TableEntry {
-                task,
-                is_open: true,
-            };
-            self.backends.insert(0, backend);
-            self.last = self.last.map(|last| last + 1);
-        }
-    }
-
-    /// Stops sending new connections to a backend.
-    pub fn close(&mut self, task: TaskId) {
-        for backend in &mut self.backends {
-            if backend.task == task {
-                backend.is_open = false;
-            }
-        }
-    }
-
-    /// Removes a backend. If it was the last one used, the position moves to its predecessor.
-    pub fn remove(&mut self, task: TaskId) {
-        let Some(place) = self.tasks().position(|other| other == task) else {
-            return;
-        };
-        self.backends.remove(place);
-        let place = u32::try_from(place).unwrap_or(u32::MAX);
-        self.last = match self.last {
-            Some(last) if last >= place => last.checked_sub(1),
-            last => last,
-        };
     }
 
     /// Replaces the backends, which are given oldest first. The round goes on where it was. False
@@ -91,18 +52,18 @@ impl BackendTable {
     }
 
     /// Whether a task is a backend.
-    pub fn contains(&self, task: TaskId) -> bool {
+    pub(crate) fn contains(&self, task: TaskId) -> bool {
         self.tasks().any(|other| other == task)
     }
 
     /// The backends that accept new connections.
-    pub fn open(&self) -> impl Iterator<Item = TaskId> {
+    pub(crate) fn open(&self) -> impl Iterator<Item = TaskId> {
         let open = self.backends.iter().filter(|backend| backend.is_open);
         open.map(|backend| backend.task)
     }
 
     /// Picks the backend for the next connection and returns its position.
-    pub fn pick_place(&mut self) -> Option<usize> {
+    pub(crate) fn pick_place(&mut self) -> Option<usize> {
         let from = self.next_place();
         let count = self.backends.len();
         let mut places = (from..count).chain(0..from.min(count));
@@ -112,7 +73,7 @@ impl BackendTable {
     }
 
     /// Picks the backend for the next connection.
-    pub fn pick(&mut self) -> Option<TaskId> {
+    pub(crate) fn pick(&mut self) -> Option<TaskId> {
         let place = self.pick_place()?;
         Some(self.backends[place].task)
     }
@@ -121,6 +82,47 @@ impl BackendTable {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    impl BackendTable {
+        /// Whether there are no backends.
+        fn is_empty(&self) -> bool {
+            self.backends.is_empty()
+        }
+
+        /// Adds a backend at the front.
+        fn add(&mut self, task: TaskId) {
+            if !self.contains(task) {
+                let backend = TableEntry {
+                    task,
+                    is_open: true,
+                };
+                self.backends.insert(0, backend);
+                self.last = self.last.map(|last| last + 1);
+            }
+        }
+
+        /// Stops sending new connections to a backend.
+        fn close(&mut self, task: TaskId) {
+            for backend in &mut self.backends {
+                if backend.task == task {
+                    backend.is_open = false;
+                }
+            }
+        }
+
+        /// Removes a backend. If it was the last one used, the position moves to its predecessor.
+        fn remove(&mut self, task: TaskId) {
+            let Some(place) = self.tasks().position(|other| other == task) else {
+                return;
+            };
+            self.backends.remove(place);
+            let place = u32::try_from(place).unwrap_or(u32::MAX);
+            self.last = match self.last {
+                Some(last) if last >= place => last.checked_sub(1),
+                last => last,
+            };
+        }
+    }
 
     fn table(tasks: &[u32]) -> BackendTable {
         let mut table = BackendTable::default();

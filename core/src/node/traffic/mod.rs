@@ -32,7 +32,7 @@ mod setup;
 mod update;
 mod worst_minute;
 
-pub use setup::{Arrivals, ClientSetup, TrafficTarget};
+pub(crate) use setup::{Arrivals, ClientSetup, TrafficTarget};
 
 use crate::base::collections::{BTreeMap, CopyOnWrite, FlatMap, FlatSet, StableSort as _};
 use std::sync::Arc;

@@ -1,5 +1,5 @@
 //! How many tasks each service had over time. `running` has Docker's count, and `uptime` the tasks
 //! that could answer a client.
 
-pub mod running;
-pub mod uptime;
+pub(crate) mod running;
+pub(crate) mod uptime;

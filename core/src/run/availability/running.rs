@@ -123,15 +123,6 @@ pub fn of(records: &[Record], now: SimTime) -> Vec<Availability> {
     watch.services(now)
 }
 
-/// The numbers of tasks over time, with a line for each change: `■` is a running task, `□` a
-/// missing one.
-pub fn chart(services: &[Availability]) -> String {
-    services
-        .iter()
-        .map(|it| bars(&it.service, &it.series))
-        .collect()
-}
-
 /// Writes the name of a service, and a line with a bar for each point.
 pub(super) fn bars(service: &str, points: &[Point]) -> String {
     /// Larger numbers of tasks are printed without a bar.
@@ -278,7 +269,7 @@ impl AvailabilityWatch {
     }
 
     /// Discards the results before `at`, but keeps how many tasks each service has and should have.
-    pub fn begin_anew(&mut self, at: SimTime) {
+    pub(crate) fn begin_anew(&mut self, at: SimTime) {
         self.advance_to(at);
         self.close_moment();
 

@@ -111,13 +111,9 @@ pub struct Predecessor {
     pub cause: Option<Message>,
 }
 
-/// The history of a task. Absent if no record mentions it.
-pub fn of(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<Life> {
-    with_hidden_causes(records, task, ids, &|_| None)
-}
-
 /// Returns the history of a task, with the causes that the errors in the records leave out.
-pub(crate) fn with_hidden_causes(
+/// Returns `None` if no record mentions the task.
+pub(crate) fn of(
     records: &[Record],
     task: TaskId,
     ids: &IdTexts,

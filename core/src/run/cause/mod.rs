@@ -14,7 +14,7 @@ pub(crate) mod command_name;
 mod data;
 mod effects;
 pub(crate) mod index;
-pub mod life;
+pub(crate) mod life;
 mod replicas;
 pub(crate) mod triggers;
 mod waits;

@@ -80,7 +80,7 @@ pub(super) fn order_by_urgency(names: &mut Vec<String>) {
 
 impl HeldSecrets {
     /// Whether there is a value, or any sign of one.
-    pub const fn is_possible(&self) -> bool {
+    pub(crate) const fn is_possible(&self) -> bool {
         self.has_sign || !self.names.is_empty()
     }
 

@@ -29,7 +29,7 @@ mod unparsed;
 mod values;
 mod written;
 
-pub use held::{HeldSecrets, SharedContent, find_secrets};
+pub use held::{SharedContent, find_secrets};
 pub use placeholders::{Audience, PlaceholderRequest, WithPlaceholders, with_placeholders};
 pub(crate) use stack::{StackWords, is_word_separator};
 pub use values::KnownValues;

@@ -13,32 +13,32 @@
 //! A `timetable` has a `told_run` in a few rows, and `rules` has what decided it. `steps` words
 //! the steps for them, each with its `clause_subject`.
 
-pub mod accepted;
+pub(crate) mod accepted;
 pub(crate) mod certainty;
 pub(crate) mod clause_subject;
-pub mod document;
+pub(crate) mod document;
 pub(crate) mod duplicate;
 pub(crate) mod engine_bugs;
-pub mod finding;
-pub mod json;
+pub(crate) mod finding;
+pub(crate) mod json;
 mod masking;
-pub mod metrics;
-pub mod outcome;
-pub mod outcome_document;
+pub(crate) mod metrics;
+pub(crate) mod outcome;
+pub(crate) mod outcome_document;
 pub(crate) mod pitfalls;
-pub mod problems;
+pub(crate) mod problems;
 mod races;
-pub mod rooms;
+pub(crate) mod rooms;
 pub(crate) mod routes;
-pub mod rules;
+pub(crate) mod rules;
 #[cfg(feature = "schema")]
-pub mod schema;
-pub mod stalls;
+pub(crate) mod schema;
+pub(crate) mod stalls;
 pub(crate) mod steps;
-pub mod timeline;
+pub(crate) mod timeline;
 pub(crate) mod timetable;
 pub(crate) mod told_run;
-pub mod traffic;
-pub mod verdict;
-pub mod what_if;
-pub mod why;
+pub(crate) mod traffic;
+pub(crate) mod verdict;
+pub(crate) mod what_if;
+pub(crate) mod why;

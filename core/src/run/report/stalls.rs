@@ -147,7 +147,7 @@ pub fn render(stalls: &[Stall]) -> String {
 }
 
 /// The names of the tasks of a service that fit on no node, each with the reason.
-pub fn unplaced(swarm: &Swarm, service: &Service) -> Vec<(String, String)> {
+pub(crate) fn unplaced(swarm: &Swarm, service: &Service) -> Vec<(String, String)> {
     let mut tasks = swarm.kernel.store.tasks_of_service(service.id);
     if tasks.all(|task| task.status.state != TaskState::Pending) {
         return Vec::new();

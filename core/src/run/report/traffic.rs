@@ -5,7 +5,7 @@ use std::fmt;
 
 use serde::Serialize;
 
-pub use super::routes::{RouteResult, UpstreamFailure};
+pub(crate) use super::routes::UpstreamFailure;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::{MICROSECOND, MILLISECOND, SimTime, format_duration};
 use crate::base::units::Duration;

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::PORT_RANGE;
 use super::check::{Checker, DefinedNames};
-use crate::base::collections::{BTreeMap, FlatMap};
+use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Code;
 use crate::base::units::{Bytes, Duration, Leak, Probability};
 use crate::base::yaml::NodeRef;

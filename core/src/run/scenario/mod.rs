@@ -51,36 +51,37 @@ pub use action::{Action, FaultKind, FaultTarget};
 pub(crate) use cluster::{CapacityKey, MachinesFile};
 pub use cluster::{ClusterBuilder, NodeBuilder, default_address, node};
 pub(crate) use edit::{LINE_EDIT, ScenarioEdit, is_zone_name, twin};
-pub use existing::{Existing, Located};
-pub use expect::NodeGrouping;
-pub use expect::{
-    Claim, Expectation, NodeClaim, OutputClaim, PageClaim, PlacementClaim, ServiceClaim, TaskClaim,
-    TolerantClaim, TrafficClaim, When,
-};
+pub use existing::Existing;
+pub(crate) use existing::Located;
+pub use expect::{Claim, Expectation, NodeGrouping, When};
 pub(crate) use expect::{
-    NodeLimits, Percent, ReservedShares, Selector, SelectorIndex, SelectorTerm, TaskTotals,
+    NodeClaim, NodeLimits, OutputClaim, PageClaim, Percent, PlacementClaim, ReservedShares,
+    Selector, SelectorIndex, SelectorTerm, ServiceClaim, TaskClaim, TaskTotals, TrafficClaim,
     engine_labels,
 };
 pub(crate) use freedom::{AllowedChange, EXISTS, LessonObjectKind};
-pub use lesson::{Countdown, Lesson, Question, Translated};
+pub use lesson::Lesson;
+pub(crate) use lesson::{Question, Translated};
 pub use measure::{FactTopic, MeasuredTopic};
 pub(crate) use operations::OperationFilter;
 pub use operations::{Operation, OperationKind};
 pub use parsed::{ParsedScenario, ScenarioText};
-pub use predicate::{Count, Membership, Reserved, Roles, TextMatch};
-pub use running::ExistingTask;
+pub(crate) use predicate::{Count, Membership, Reserved, Roles};
+pub(crate) use running::ExistingTask;
 #[cfg(feature = "schema")]
 pub(crate) use schema::engine as engine_schema;
 #[cfg(feature = "schema")]
 pub use schema::json_schema;
 pub use setting::Setting;
 pub(crate) use setting::image_words;
-pub use snapshot::ImportedState;
-pub(crate) use snapshot::{ImportedFailure, ImportedNode, ImportedService, ImportedTask, WallTime};
+pub(crate) use snapshot::{
+    ImportedFailure, ImportedNode, ImportedService, ImportedState, ImportedTask, WallTime,
+};
 pub(crate) use spec_patch::SpecPatch;
 pub use step::Step;
 pub(crate) use teaching::{AnswerKind, FIRST_REVISION, HelpUsed};
-pub use texts::{ExperimentNote, ExperimentTexts};
+pub(crate) use texts::ExperimentNote;
+pub use texts::ExperimentTexts;
 pub use timing::Timing;
 pub(crate) use traffic::CLIENT_COUNT_MAX;
 pub(crate) use variant::{ScenarioVariant, VARIANT_COUNT_MAX};

@@ -7,7 +7,7 @@ use super::lesson::Translated;
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::diagnostic::{Code, Span, quoted_list};
 use crate::base::time::SimTime;
-use crate::base::yaml::{NodeRef, ScalarPlace};
+use crate::base::yaml::NodeRef;
 
 /// The key of a command.
 const RUN: &str = "run";
@@ -25,8 +25,6 @@ pub struct Step {
     pub note: Option<Translated>,
     /// The step's position in the file.
     pub span: Span,
-    /// The position of the command or operand, for errors found during the run.
-    pub place: ScalarPlace,
 }
 
 impl Step {
@@ -38,7 +36,6 @@ impl Step {
             fails: false,
             note: None,
             span: Span::default(),
-            place: ScalarPlace::default(),
         }
     }
 }
@@ -91,10 +88,6 @@ pub(super) fn from_file(
                     .as_ref()
                     .map(|note| as_written(note, tree.get("note"))),
                 span: tree.span(),
-                place: tree
-                    .get(entry.key)
-                    .and_then(NodeRef::scalar_place)
-                    .unwrap_or_default(),
             });
         }
     }

@@ -30,20 +30,6 @@ pub(crate) fn bring_files_of(
     scenario.files.extend(brought);
 }
 
-/// The files that the lines of a scenario read and that it does not provide.
-pub fn missing_files(scenario: &ParsedScenario) -> Vec<String> {
-    let mut names = Vec::new();
-    let mut note_missing = |name: &str| {
-        let is_folder = name.ends_with('/');
-        if !is_folder {
-            names.push(name.to_owned());
-        }
-        None
-    };
-    follow(scenario, &[], &mut note_missing, &mut |_, _| {});
-    names
-}
-
 /// What a dry run of the lines of a scenario has found.
 pub(crate) struct FollowedLines {
     /// The files and shells of the machines at the end.

@@ -178,7 +178,7 @@ impl Stage {
         Launch::Runs(match (first_node, call.request()) {
             (Ok(node), None) => self.initialized(machine, node).into(),
             (Ok(node), Some(_)) => {
-                call.answer(Response::json(200, &self.swarm.kernel.ids.text(node)))
+                ParsedCall::answer(Response::json(200, &self.swarm.kernel.ids.text(node)))
             }
             (Err(refusal), _) => reply_to(call, Err(refusal)),
         })
@@ -754,7 +754,7 @@ fn reply_to(call: &ParsedCall, result: Result<&str, Refusal>) -> Execution {
     match (call.request(), result) {
         (None, Ok(printed)) => CommandOutput::printed(printed).into(),
         (None, Err(refusal)) => refusal.into(),
-        (Some(_), Ok(_)) => call.answer(Response::plain(200, "")),
+        (Some(_), Ok(_)) => ParsedCall::answer(Response::plain(200, "")),
         (Some(_), Err(refusal)) => call.answer_or_refuse(Err(refusal)),
     }
 }

@@ -52,25 +52,25 @@ use crate::state::model::SpecEdit;
 use crate::swarm::Swarm;
 
 pub use crate::base::budget::Budget;
-pub use client_call::{ClientCall, TerminalInput};
+pub(crate) use client_call::ClientCall;
+pub use client_call::TerminalInput;
 pub(crate) use convergence::ConvergenceWatch;
 pub(crate) use endless::LoopCutoff;
 pub use expectations::{ExpectationOutcome, Judgement};
 pub(crate) use expectations::{PeakValues, SeenValue, ToleranceDoubt};
 pub(crate) use explain::DecisionReplay;
 pub use explain::Subject;
-pub use files::{bring_files, missing_files};
+pub use files::bring_files;
 pub(crate) use files::{bring_files_of, follow_calls, follow_lines};
 pub(crate) use limit::{HaltReason, RunLimit, excess_of};
-pub use lines::{FailedLine, IdleFault};
+pub(crate) use lines::{FailedLine, IdleFault};
 pub use options::RunOptions;
 pub(crate) use prepared::Prepared;
 pub(crate) use setup::{BUILT_IN, STORAGE};
-pub use stage::{ContainerShell, Stage};
-pub(crate) use stage::{LiveOutput, SWARM_DIRECTORY, names_swarm_directory};
+pub(crate) use stage::{ContainerShell, LiveOutput, SWARM_DIRECTORY, Stage, names_swarm_directory};
 
 /// A run without `until` ends at the latest this long after its last step.
-pub const OVERTIME_NS: u64 = HOUR;
+pub(crate) const OVERTIME_NS: u64 = HOUR;
 
 /// Why a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -6,14 +6,14 @@
 //! `playback` the runs of an experiment. `notices` and `finding_list` say what is wrong.
 
 mod finding_list;
-pub mod incremental;
-pub mod mechanism;
-pub mod narration;
-pub mod notices;
-pub mod picture;
+pub(crate) mod incremental;
+pub(crate) mod mechanism;
+pub(crate) mod narration;
+pub(crate) mod notices;
+pub(crate) mod picture;
 pub(crate) mod playback;
-pub mod reasons;
-pub mod requests;
+pub(crate) mod reasons;
+pub(crate) mod requests;
 mod swarm;
 
 pub use swarm::*;

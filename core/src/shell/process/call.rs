@@ -179,7 +179,6 @@ impl Process {
 
         self.resume(files, &outcome.out, &outcome.error, outcome.code);
         self.is_mistaken = outcome.is_mistaken;
-        self.was_mistaken |= outcome.is_mistaken;
         self.snag = outcome.snag;
         outcome.effect
     }
@@ -392,11 +391,6 @@ impl Process {
             }
         }
         self.has_exited = true;
-    }
-
-    /// Whether the process has ended by `exit`, and not with its last command.
-    pub fn has_exited(&self) -> bool {
-        self.has_exited
     }
 
     /// Ends the process with an error that its caller has found.

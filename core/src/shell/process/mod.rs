@@ -69,7 +69,7 @@ impl Call {
 }
 
 /// Output: whether it is on standard error, and the text.
-pub type Printed = Vec<(bool, String)>;
+pub(crate) type Printed = Vec<(bool, String)>;
 
 /// Returns an entry of [`Printed`] for the standard error.
 pub(crate) const fn on_stderr(text: String) -> (bool, String) {
@@ -103,8 +103,6 @@ pub struct Process {
     has_exited: bool,
     /// Whether the last program had invalid arguments or a missing file.
     is_mistaken: bool,
-    /// Whether any program so far had invalid arguments or a missing file.
-    was_mistaken: bool,
     /// The files that were named by relative path, if they are recorded.
     noted: Option<NotedFiles>,
     /// What the last step has run into.
@@ -178,7 +176,7 @@ impl Process {
     }
 
     /// Starts a program, given as its words.
-    pub fn of_words(words: Vec<String>, shell: Shell) -> Self {
+    pub(crate) fn of_words(words: Vec<String>, shell: Shell) -> Self {
         Self {
             is_program: true,
             ..Self::begin(Frame::Words(words), shell)
@@ -217,7 +215,6 @@ impl Process {
             is_program: false,
             has_exited: false,
             is_mistaken: false,
-            was_mistaken: false,
             noted: None,
             snag: None,
             unpaid: Expense::default(),
@@ -232,7 +229,7 @@ impl Process {
 
     /// Sets the standard input of the process.
     #[must_use]
-    pub fn with_input(mut self, input: Option<Arc<str>>) -> Self {
+    pub(crate) fn with_input(mut self, input: Option<Arc<str>>) -> Self {
         self.streams.input = None;
         if let Some(text) = input {
             self.inputs.push(InputBuffer::new(text));
@@ -248,13 +245,8 @@ impl Process {
 
     /// Whether the last program failed because of a mistake in the script: a syntax error, a
     /// missing file or an unknown option.
-    pub fn is_mistaken(&self) -> bool {
+    pub(crate) fn is_mistaken(&self) -> bool {
         self.is_mistaken
-    }
-
-    /// Whether any program so far failed because of such a mistake.
-    pub fn was_mistaken(&self) -> bool {
-        self.was_mistaken
     }
 
     /// Whether two processes have the same state, so that both behave the same from now on.
@@ -276,7 +268,7 @@ impl Process {
     }
 
     /// Whether all output of the current program goes to the terminal.
-    pub fn shows_output(&self) -> bool {
+    pub(crate) fn shows_output(&self) -> bool {
         self.streams.out == Sink::Out && self.streams.error == Sink::Error
     }
 
@@ -338,7 +330,6 @@ impl Process {
     /// Fails with a message.
     fn fail(&mut self, files: &mut Files, why: &str, code: u8) {
         self.is_mistaken = true;
-        self.was_mistaken = true;
         self.print(files, OutputDescriptor::Stderr, &format!("sh: {why}\n"));
         self.shell.status = code;
     }

@@ -23,13 +23,13 @@ pub(in crate::shell) struct NotedFiles {
 impl Process {
     /// Records the files that are read by relative path from now on.
     #[must_use]
-    pub fn noting_files(mut self) -> Self {
+    pub(crate) fn noting_files(mut self) -> Self {
         self.noted = Some(NotedFiles::default());
         self
     }
 
     /// The recorded files, as named by the script.
-    pub fn read_files(&self) -> &[String] {
+    pub(crate) fn read_files(&self) -> &[String] {
         self.noted.as_ref().map_or(&[], |noted| &noted.read)
     }
 

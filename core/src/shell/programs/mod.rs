@@ -50,7 +50,6 @@ pub(super) enum ProgramKind {
 
 /// Programs that talk to engines and networks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "they are named like the programs")]
 pub enum Outside {
     Curl,
     Docker,
@@ -620,7 +619,7 @@ pub(super) fn find_script<'f>(name: &str, shell: &Shell, files: &'f Files) -> Op
 }
 
 /// Finds a program by name or path.
-pub fn find(word: &str) -> Option<&'static Program> {
+pub(crate) fn find(word: &str) -> Option<&'static Program> {
     let name = name_of(word);
     let index = PROGRAMS
         .binary_search_by_key(&name, |program| program.name)
@@ -629,7 +628,7 @@ pub fn find(word: &str) -> Option<&'static Program> {
 }
 
 /// The error for an unknown program.
-pub fn not_found(word: &str) -> String {
+pub(crate) fn not_found(word: &str) -> String {
     let unknown = || format!("{word}: command not found (`help` lists what is simulated)");
     out_of_scope(word).unwrap_or_else(unknown) + "\n"
 }

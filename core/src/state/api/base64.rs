@@ -16,7 +16,7 @@ pub fn encode(bytes: &[u8]) -> String {
 }
 
 /// Decodes base64. Line breaks are ignored, and padding is optional.
-pub fn decode(text: &str) -> Option<Vec<u8>> {
+pub(crate) fn decode(text: &str) -> Option<Vec<u8>> {
     let text: String = text.split(['\n', '\r']).collect();
     ENGINE.decode(text).ok()
 }

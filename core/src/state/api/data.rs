@@ -26,13 +26,13 @@ pub struct DataSpec {
 }
 
 /// The spec of a config.
-pub type ConfigSpec = DataSpec;
+pub(crate) type ConfigSpec = DataSpec;
 /// The spec of a secret.
-pub type SecretSpec = DataSpec;
+pub(crate) type SecretSpec = DataSpec;
 
 impl DataSpec {
     /// Drops labels if they are empty.
-    pub fn drop_defaults(&mut self) {
+    pub(crate) fn drop_defaults(&mut self) {
         drop_default(&mut self.labels);
     }
 }

@@ -1,7 +1,5 @@
 //! Images and registries (moby `api/types/image`, `api/types/registry`, `pkg/jsonmessage`).
 
-#![expect(missing_docs, reason = "the fields are those of the Engine API")]
-
 use serde::{Deserialize, Serialize, Serializer};
 
 use super::from_base64;
@@ -11,7 +9,7 @@ use crate::state::model::Labels;
 /// An image in a list.
 #[derive(Clone, Debug, Default, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ImageSummary {
+pub(crate) struct ImageSummary {
     pub containers: i64,
     #[serde(serialize_with = "unix_seconds")]
     pub created: SimTime,
@@ -32,7 +30,7 @@ fn unix_seconds<S: Serializer>(at: &SimTime, serializer: S) -> Result<S::Ok, S::
 /// An image as `docker image inspect` shows it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ImageInspect {
+pub(crate) struct ImageInspect {
     pub id: String,
     pub repo_tags: Vec<String>,
     pub repo_digests: Vec<String>,
@@ -54,7 +52,7 @@ pub struct ImageInspect {
 /// The layers of an image.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct RootFs {
+pub(crate) struct RootFs {
     #[serde(rename = "Type")]
     pub kind: &'static str,
     pub layers: Vec<String>,
@@ -63,7 +61,7 @@ pub struct RootFs {
 /// The defaults of an image for its containers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ImageConfig {
+pub(crate) struct ImageConfig {
     pub cmd: Option<Vec<String>>,
     pub entrypoint: Option<Vec<String>>,
     pub env: Vec<String>,
@@ -74,7 +72,7 @@ pub struct ImageConfig {
 
 /// A step of the removal of an image.
 #[derive(Clone, Debug, Serialize)]
-pub enum ImageDeleted {
+pub(crate) enum ImageDeleted {
     Untagged(String),
     Deleted(String),
 }
@@ -82,14 +80,14 @@ pub enum ImageDeleted {
 /// The result of a prune.
 #[derive(Clone, Debug, Default, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ImagesPruned {
+pub(crate) struct ImagesPruned {
     pub images_deleted: Option<Vec<ImageDeleted>>,
     pub space_reclaimed: u64,
 }
 
 /// A line of the progress of a pull or push.
 #[derive(Clone, Debug, Serialize)]
-pub struct Progress {
+pub(crate) struct Progress {
     pub status: String,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub id: String,
@@ -97,7 +95,7 @@ pub struct Progress {
 
 /// The last line of a push that has failed.
 #[derive(Debug, Serialize)]
-pub struct ProgressError<'m> {
+pub(crate) struct ProgressError<'m> {
     #[serde(rename = "errorDetail")]
     pub detail: super::ErrorResponse<'m>,
     pub error: &'m str,
@@ -106,7 +104,7 @@ pub struct ProgressError<'m> {
 /// The response to a login.
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct LoggedIn {
+pub(crate) struct LoggedIn {
     pub identity_token: &'static str,
     pub status: &'static str,
 }
@@ -114,7 +112,7 @@ pub struct LoggedIn {
 /// Credentials for a registry. Only their presence matters.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
-pub struct AuthConfig {
+pub(crate) struct AuthConfig {
     password: String,
     auth: String,
     identitytoken: String,
@@ -123,7 +121,7 @@ pub struct AuthConfig {
 
 impl AuthConfig {
     /// Decodes the header `X-Registry-Auth`. As upstream, an invalid one counts as empty.
-    pub fn of_header(value: &str) -> Self {
+    pub(crate) fn of_header(value: &str) -> Self {
         // The header has the URL-safe alphabet of base64, and may lack the padding.
         let mut text = value.trim().replace('-', "+").replace('_', "/");
         while !text.len().is_multiple_of(4) {
@@ -135,7 +133,7 @@ impl AuthConfig {
     }
 
     /// Whether there are credentials. Clients without a login send an empty object.
-    pub fn is_login(&self) -> bool {
+    pub(crate) fn is_login(&self) -> bool {
         [
             &self.password,
             &self.auth,

@@ -12,7 +12,7 @@ use crate::state::model::Labels;
 /// The response to `POST /containers/create`.
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ContainerCreated {
+pub(crate) struct ContainerCreated {
     pub id: String,
     pub warnings: Vec<String>,
 }
@@ -37,7 +37,7 @@ pub struct Input {
 /// `GET /containers/{id}/top`
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Top {
+pub(crate) struct Top {
     pub processes: Vec<[String; 8]>,
     pub titles: [&'static str; 8],
 }
@@ -45,7 +45,7 @@ pub struct Top {
 /// An entry of `GET /containers/{id}/changes`.
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct FileChange {
+pub(crate) struct FileChange {
     pub path: String,
     /// 0 for changed, 1 for added, 2 for deleted.
     pub kind: u8,
@@ -54,7 +54,7 @@ pub struct FileChange {
 /// `POST /networks/{id}/connect` and `disconnect`
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-pub struct Connect {
+pub(crate) struct Connect {
     pub container: String,
     pub endpoint_config: EndpointSettings,
 }
@@ -62,7 +62,7 @@ pub struct Connect {
 /// `POST /volumes/create`
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-pub struct VolumeCreate {
+pub(crate) struct VolumeCreate {
     pub name: String,
     pub driver: String,
     pub driver_opts: Labels,
@@ -73,7 +73,7 @@ pub struct VolumeCreate {
 /// The response to a prune request; each kind has one of the lists.
 #[derive(Clone, Debug, Default, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Pruned {
+pub(crate) struct Pruned {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub containers_deleted: Option<Vec<String>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -87,7 +87,7 @@ pub struct Pruned {
 /// `GET /system/df`
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct DiskUsage {
+pub(crate) struct DiskUsage {
     pub layers_size: u64,
     pub images: Vec<super::ImageSummary>,
     pub containers: Vec<ContainerUsage>,
@@ -97,7 +97,7 @@ pub struct DiskUsage {
 
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ContainerUsage {
+pub(crate) struct ContainerUsage {
     #[serde(flatten)]
     pub container: ContainerSummary,
     pub size_rw: u64,
@@ -105,7 +105,7 @@ pub struct ContainerUsage {
 
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct VolumeUsage {
+pub(crate) struct VolumeUsage {
     #[serde(flatten)]
     pub volume: Volume,
     pub usage_data: UsageData,
@@ -113,14 +113,14 @@ pub struct VolumeUsage {
 
 #[derive(Clone, Copy, Debug, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct UsageData {
+pub(crate) struct UsageData {
     pub ref_count: usize,
     pub size: u64,
 }
 
 /// The resource usage of a container, as far as it is modelled.
 #[derive(Clone, Debug)]
-pub struct Stats {
+pub(crate) struct Stats {
     pub id: String,
     pub name: String,
     pub read: SimTime,
@@ -132,7 +132,7 @@ pub struct Stats {
 
 impl Stats {
     /// `GET /containers/{id}/stats`. The counters that are not modelled are zero.
-    pub fn to_json(&self) -> Value {
+    pub(crate) fn to_json(&self) -> Value {
         json!({
             "name": format!("/{}", self.name),
             "id": self.id,

@@ -25,50 +25,49 @@ mod system;
 mod task;
 mod volume;
 
-pub use base64::{decode as from_base64, encode as to_base64};
-pub use container::{
-    Container, ContainerConfig, ContainerRestart, ContainerSettings, ContainerState,
-    ContainerSummary, EndpointIpam, EndpointSettings, Health, HostConfig, HostSummary,
-    INERT_SETTINGS, LogConfig, MountPoint, NetworkSettings, NetworkSummary, Networks, PortBinding,
-    PortMap, PortSummary, parse_port_key, port_key,
+pub(crate) use base64::decode as from_base64;
+pub use base64::encode as to_base64;
+pub use container::ContainerConfig;
+pub(crate) use container::{
+    Container, ContainerRestart, ContainerSettings, ContainerState, ContainerSummary, EndpointIpam,
+    EndpointSettings, Health, HostConfig, HostSummary, INERT_SETTINGS, LogConfig, MountPoint,
+    NetworkSettings, NetworkSummary, Networks, PortBinding, PortMap, PortSummary, parse_port_key,
+    port_key,
 };
-pub use data::{ConfigSpec, DataSpec, SecretSpec};
-pub(crate) use go_json::from_exact_value;
-pub use go_json::{BodyError, from_body};
-pub use image::{
+pub(crate) use data::{ConfigSpec, DataSpec, SecretSpec};
+pub use go_json::from_body;
+pub(crate) use go_json::{BodyError, from_exact_value};
+pub(crate) use image::{
     AuthConfig, ImageConfig, ImageDeleted, ImageInspect, ImageSummary, ImagesPruned, LoggedIn,
     Progress, ProgressError, RootFs,
 };
-pub use local::{
-    Connect, ContainerCreated, ContainerUsage, DiskUsage, FileChange, Input, Pruned, Stats, Top,
-    UsageData, VolumeCreate, VolumeUsage, Waited,
+pub(crate) use local::{
+    Connect, ContainerCreated, ContainerUsage, DiskUsage, FileChange, Pruned, Stats, Top,
+    UsageData, VolumeCreate, VolumeUsage,
 };
-pub use negative::Signed;
-pub use network::{
+pub use local::{Input, Waited};
+pub(crate) use negative::Signed;
+pub(crate) use network::{
     ConfigFrom, EndpointResource, Ipam, IpamInspect, IpamRange, Network, NetworkInspect, Peer,
 };
-pub use object::{
+pub(crate) use object::{
     AnyObject, Cluster, Data, Head, JoinTokens, ManagerStatus, Node, NodeSpec, Service,
     ServiceStatus, Task, TlsInfo,
 };
-pub use response::{
-    Created, Descriptor, Distribution, ErrorResponse, ExecConfig, ExecCreated, ExecInspect,
-    ExecStart, ImagePlatform, NetworkCreated, ProcessConfig, ServiceCreated, ServiceUpdated,
-};
-pub use service::{
-    EndpointSpec, Mode, Nothing, Port, Ratio, Replicated, ReplicatedJob, ServiceSpec, UpdateConfig,
-};
-pub use swarm::{InitRequest, JoinRequest, SwarmSpec, UnlockRequest};
-pub use system::{
+pub(crate) use response::{Created, Descriptor, NetworkCreated, ServiceCreated, ServiceUpdated};
+pub use response::{ErrorResponse, ExecConfig, ExecCreated, ExecInspect, ExecStart, ProcessConfig};
+pub(crate) use service::{EndpointSpec, Nothing, Port, ServiceSpec, UpdateConfig};
+pub(crate) use swarm::{InitRequest, JoinRequest, SwarmSpec, UnlockRequest};
+pub(crate) use system::{
     Actor, ClientVersion, ComponentVersion, EventMessage, Info, Platform, Plugins, RemoteManager,
     SwarmStatus, Version, VersionInfo,
 };
-pub use task::{
+pub(crate) use task::{
     Amounts, BindOptions, ConfigReference, ContainerSpec, Discrete, Dns, Driver, Generic,
     Healthcheck, Limit, Mount, Networking, Placement, PlatformSpec, Preference, Reference,
-    Resources, RestartPolicy, SecretReference, Spread, TaskSpec, TmpfsOptions, VolumeOptions,
+    Resources, SecretReference, Spread, TaskSpec, VolumeOptions,
 };
-pub use volume::{Volume, VolumeList, mountpoint};
+pub(crate) use volume::{Volume, VolumeList, mountpoint};
 
 use serde::Serializer;
 

@@ -5,7 +5,7 @@
 
 /// A value that clients send with its sign.
 #[derive(Clone, Copy, Debug)]
-pub struct Signed {
+pub(crate) struct Signed {
     /// The flag of `docker service create`.
     pub flag: &'static str,
     /// The path of the value below a service in a stack file.
@@ -24,7 +24,7 @@ macro_rules! signed {
 
 impl Signed {
     /// All signed values, in the order in which a manager checks them.
-    pub const ALL: &[Self] = signed! {
+    pub(crate) const ALL: &[Self] = signed! {
         "restart-delay" "deploy.restart_policy.delay" "/TaskTemplate/RestartPolicy/Delay"
             "TaskSpec: restart-delay cannot be negative"
         "restart-window" "deploy.restart_policy.window" "/TaskTemplate/RestartPolicy/Window"
@@ -51,12 +51,12 @@ impl Signed {
     };
 
     /// Whether a real manager refuses a negative value. The others are not simulated.
-    pub const fn is_invalid(&self) -> bool {
+    pub(crate) const fn is_invalid(&self) -> bool {
         !self.message.is_empty()
     }
 
     /// The error for a negative value.
-    pub fn error(&self) -> String {
+    pub(crate) fn error(&self) -> String {
         match self.message {
             "" => format!("a negative {} is not simulated", self.flag),
             message => format!("rpc error: code = InvalidArgument desc = {message}"),

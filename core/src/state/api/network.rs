@@ -121,11 +121,10 @@ impl Network {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 #[expect(
-    missing_docs,
     clippy::struct_excessive_bools,
     reason = "the fields are those of the Docker API"
 )]
-pub struct NetworkInspect {
+pub(crate) struct NetworkInspect {
     pub name: String,
     pub id: String,
     #[serde(serialize_with = "rfc3339")]
@@ -157,8 +156,7 @@ pub struct NetworkInspect {
 /// The IPAM settings of a network as an engine shows them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-#[expect(missing_docs, reason = "the fields are those of the Docker API")]
-pub struct IpamInspect {
+pub(crate) struct IpamInspect {
     pub driver: &'static str,
     pub options: Option<Labels>,
     /// Absent for networks without addresses of their own: `host` and `none`.
@@ -168,16 +166,14 @@ pub struct IpamInspect {
 /// The network that another one takes its settings from.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-#[expect(missing_docs, reason = "the fields are those of the Docker API")]
-pub struct ConfigFrom {
+pub(crate) struct ConfigFrom {
     pub network: String,
 }
 
 /// An endpoint of a network.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-#[expect(missing_docs, reason = "the fields are those of the Docker API")]
-pub struct EndpointResource {
+pub(crate) struct EndpointResource {
     pub name: String,
     #[serde(rename = "EndpointID")]
     pub endpoint_id: String,
@@ -190,8 +186,7 @@ pub struct EndpointResource {
 
 /// A node attached to a network.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-#[expect(missing_docs, reason = "the fields are those of the Docker API")]
-pub struct Peer {
+pub(crate) struct Peer {
     #[serde(rename = "Name")]
     pub name: String,
     #[serde(rename = "IP")]
@@ -200,7 +195,7 @@ pub struct Peer {
 
 impl EndpointResource {
     /// An endpoint, with the MAC address that the engine derives from the IP address.
-    pub fn new(name: String, endpoint_id: String, address: Option<Cidr>) -> Self {
+    pub(crate) fn new(name: String, endpoint_id: String, address: Option<Cidr>) -> Self {
         Self {
             name,
             endpoint_id,

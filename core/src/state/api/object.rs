@@ -2,7 +2,6 @@
 //!
 //! Upstream: moby `api/types/swarm/{common,service,task,node,swarm}.go`, `daemon/cluster/convert`.
 //! Fields are in the order of the Go structs, and are omitted where Go's `omitempty` omits them.
-#![expect(missing_docs, reason = "the fields are those of the Docker API")]
 
 use serde::{Deserialize, Serialize, Serializer};
 
@@ -20,7 +19,7 @@ use crate::state::model::{
 /// The fields that all swarm objects share.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Head {
+pub(crate) struct Head {
     #[serde(rename = "ID")]
     pub id: String,
     pub version: Version,
@@ -32,7 +31,7 @@ pub struct Head {
 
 impl Head {
     /// The shared fields of an object with this id.
-    pub fn of(id: String, meta: &Meta) -> Self {
+    pub(crate) fn of(id: String, meta: &Meta) -> Self {
         Self {
             id,
             version: meta.version,
@@ -45,7 +44,7 @@ impl Head {
 /// A config or a secret.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Data {
+pub(crate) struct Data {
     #[serde(flatten)]
     pub head: Head,
     pub spec: DataSpec,
@@ -54,7 +53,7 @@ pub struct Data {
 /// A service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Service {
+pub(crate) struct Service {
     #[serde(flatten)]
     pub head: Head,
     pub spec: ServiceSpec,
@@ -73,7 +72,7 @@ pub struct Service {
 /// The published ports and virtual IPs of a service.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Endpoint {
+pub(crate) struct Endpoint {
     #[serde(serialize_with = "or_empty")]
     pub spec: Option<EndpointSpec>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -92,7 +91,7 @@ fn or_empty<S: Serializer>(spec: &Option<EndpointSpec>, serializer: S) -> Result
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct VirtualIp {
+pub(crate) struct VirtualIp {
     #[serde(rename = "NetworkID")]
     pub network_id: String,
     #[serde(rename = "Addr", skip_serializing_if = "String::is_empty")]
@@ -101,7 +100,7 @@ pub struct VirtualIp {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct UpdateStatus {
+pub(crate) struct UpdateStatus {
     pub state: UpdateState,
     #[serde(serialize_with = "rfc3339", skip_serializing_if = "Option::is_none")]
     pub started_at: Option<SimTime>,
@@ -112,7 +111,7 @@ pub struct UpdateStatus {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ServiceStatus {
+pub(crate) struct ServiceStatus {
     pub running_tasks: u64,
     pub desired_tasks: u64,
     pub completed_tasks: u64,
@@ -120,21 +119,21 @@ pub struct ServiceStatus {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct JobStatus {
+pub(crate) struct JobStatus {
     pub job_iteration: JobIteration,
     #[serde(serialize_with = "rfc3339")]
     pub last_execution: SimTime,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct JobIteration {
+pub(crate) struct JobIteration {
     #[serde(rename = "Index", skip_serializing_if = "is_default")]
     pub index: u64,
 }
 
 impl Service {
     /// A service. `insert_defaults` adds the defaults of fields that its spec omits.
-    pub fn of(service: &model::Service, ids: &IdTexts, insert_defaults: bool) -> Self {
+    pub(crate) fn of(service: &model::Service, ids: &IdTexts, insert_defaults: bool) -> Self {
         // A form tells which optional parts the client has sent, so that the same ones are shown.
         let spec = ServiceSpec::of(&service.spec, ids, insert_defaults)
             .in_form(service.form, insert_defaults);
@@ -184,7 +183,7 @@ impl Endpoint {
 /// A task.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Task {
+pub(crate) struct Task {
     #[serde(flatten)]
     pub head: Head,
     pub labels: Labels,
@@ -206,7 +205,7 @@ pub struct Task {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct TaskStatus {
+pub(crate) struct TaskStatus {
     #[serde(serialize_with = "rfc3339")]
     pub timestamp: SimTime,
     pub state: TaskState,
@@ -220,7 +219,7 @@ pub struct TaskStatus {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ContainerStatus {
+pub(crate) struct ContainerStatus {
     #[serde(rename = "ContainerID")]
     pub container_id: String,
     #[serde(rename = "PID")]
@@ -230,14 +229,14 @@ pub struct ContainerStatus {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct PortStatus {
+pub(crate) struct PortStatus {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub ports: Vec<Port>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct NetworkAttachment {
+pub(crate) struct NetworkAttachment {
     pub network: AttachedNetwork,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub aliases: Vec<String>,
@@ -247,7 +246,7 @@ pub struct NetworkAttachment {
 /// A network as it was when a task was attached to it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct AttachedNetwork {
+pub(crate) struct AttachedNetwork {
     #[serde(flatten)]
     pub head: Head,
     pub spec: AttachedNetworkSpec,
@@ -258,7 +257,7 @@ pub struct AttachedNetwork {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct AttachedNetworkSpec {
+pub(crate) struct AttachedNetworkSpec {
     pub name: String,
     pub labels: Labels,
     pub driver_configuration: super::Driver,
@@ -275,7 +274,7 @@ pub struct AttachedNetworkSpec {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct IpamOptions {
+pub(crate) struct IpamOptions {
     pub driver: super::Driver,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub configs: Vec<IpamOption>,
@@ -283,7 +282,7 @@ pub struct IpamOptions {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct IpamOption {
+pub(crate) struct IpamOption {
     #[serde(skip_serializing_if = "String::is_empty")]
     pub subnet: String,
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -294,7 +293,7 @@ pub struct IpamOption {
 
 impl Task {
     /// A task. `container_id` is shown once the agent has reported the container.
-    pub fn of(task: &model::Task, ids: &IdTexts, container_id: &str) -> Self {
+    pub(crate) fn of(task: &model::Task, ids: &IdTexts, container_id: &str) -> Self {
         let attachments = task.networks.iter().map(|attachment| NetworkAttachment {
             network: AttachedNetwork::of(&attachment.network, ids),
             aliases: attachment.aliases.clone(),
@@ -384,7 +383,7 @@ impl AttachedNetwork {
 
 /// The root certificate of a swarm, and the issuer of its node certificates.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct TlsInfo {
+pub(crate) struct TlsInfo {
     /// The root certificate in PEM.
     #[serde(rename = "TrustRoot")]
     pub trust_root: String,
@@ -399,7 +398,7 @@ pub struct TlsInfo {
 /// A node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Node {
+pub(crate) struct Node {
     #[serde(flatten)]
     pub head: Head,
     pub spec: NodeSpec,
@@ -412,7 +411,7 @@ pub struct Node {
 /// The spec of a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-pub struct NodeSpec {
+pub(crate) struct NodeSpec {
     #[serde(skip_serializing_if = "String::is_empty")]
     pub name: String,
     pub labels: Labels,
@@ -422,7 +421,7 @@ pub struct NodeSpec {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct NodeDescription {
+pub(crate) struct NodeDescription {
     #[serde(skip_serializing_if = "String::is_empty")]
     pub hostname: String,
     pub platform: super::PlatformSpec,
@@ -436,7 +435,7 @@ pub struct NodeDescription {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct NodeResources {
+pub(crate) struct NodeResources {
     #[serde(rename = "NanoCPUs", skip_serializing_if = "is_default")]
     pub nano_cpus: i64,
     #[serde(skip_serializing_if = "is_default")]
@@ -451,7 +450,7 @@ pub struct NodeResources {
     clippy::struct_field_names,
     reason = "the fields are those of the Docker API"
 )]
-pub struct Engine {
+pub(crate) struct Engine {
     #[serde(skip_serializing_if = "String::is_empty")]
     pub engine_version: String,
     #[serde(skip_serializing_if = "Labels::is_empty")]
@@ -462,7 +461,7 @@ pub struct Engine {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Plugin {
+pub(crate) struct Plugin {
     #[serde(rename = "Type")]
     pub kind: String,
     pub name: String,
@@ -470,21 +469,21 @@ pub struct Plugin {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct NodeCsiInfo {
+pub(crate) struct NodeCsiInfo {
     pub plugin_name: String,
     pub accessible_topology: Topology,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Topology {
+pub(crate) struct Topology {
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub segments: Labels,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct NodeStatus {
+pub(crate) struct NodeStatus {
     pub state: NodeState,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub message: String,
@@ -494,7 +493,7 @@ pub struct NodeStatus {
 /// The Raft status of a manager.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ManagerStatus {
+pub(crate) struct ManagerStatus {
     #[serde(skip_serializing_if = "is_default")]
     pub leader: bool,
     pub reachability: &'static str,
@@ -503,7 +502,7 @@ pub struct ManagerStatus {
 
 impl Node {
     /// A node. `manager_status` is `None` for workers.
-    pub fn of(
+    pub(crate) fn of(
         node: &model::Node,
         id: String,
         manager_status: Option<ManagerStatus>,
@@ -576,7 +575,7 @@ impl Engine {
 /// The swarm object.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Cluster {
+pub(crate) struct Cluster {
     #[serde(flatten)]
     pub head: Head,
     pub spec: super::SwarmSpec,
@@ -593,14 +592,14 @@ pub struct Cluster {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct JoinTokens {
+pub(crate) struct JoinTokens {
     pub worker: String,
     pub manager: String,
 }
 
 impl Cluster {
     /// The swarm object.
-    pub fn of(
+    pub(crate) fn of(
         cluster: &model::Cluster,
         id: String,
         tls_info: TlsInfo,
@@ -623,7 +622,7 @@ impl Cluster {
 /// An object of any kind, as `docker inspect` shows it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
-pub enum AnyObject {
+pub(crate) enum AnyObject {
     Container(Box<super::Container>),
     Image(Box<super::ImageInspect>),
     Network(Box<super::NetworkInspect>),

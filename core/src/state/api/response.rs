@@ -11,7 +11,7 @@ pub struct ErrorResponse<'m> {
 
 /// The response to `POST /configs/create` and `POST /secrets/create`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Created {
+pub(crate) struct Created {
     #[serde(rename = "ID")]
     pub id: String,
 }
@@ -19,7 +19,7 @@ pub struct Created {
 /// The response to `POST /services/create`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ServiceCreated {
+pub(crate) struct ServiceCreated {
     #[serde(rename = "ID")]
     pub id: String,
     pub warnings: Option<Vec<String>>,
@@ -28,40 +28,25 @@ pub struct ServiceCreated {
 /// The response to `POST /services/{id}/update`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ServiceUpdated {
+pub(crate) struct ServiceUpdated {
     pub warnings: Option<Vec<String>>,
 }
 
 /// The response to `POST /networks/create`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct NetworkCreated {
+pub(crate) struct NetworkCreated {
     pub id: String,
     pub warning: String,
-}
-
-/// `GET /distribution/{name}/json`
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "PascalCase")]
-pub struct Distribution {
-    pub descriptor: Descriptor,
-    pub platforms: Vec<ImagePlatform>,
 }
 
 /// A manifest in a registry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Descriptor {
+pub(crate) struct Descriptor {
     pub media_type: &'static str,
     pub digest: String,
     pub size: u64,
-}
-
-/// A platform that an image supports.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct ImagePlatform {
-    pub architecture: &'static str,
-    pub os: &'static str,
 }
 
 /// `POST /containers/{id}/exec`

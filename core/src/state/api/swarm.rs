@@ -1,6 +1,5 @@
 //! The settings of a swarm, and the requests to initialise, join and unlock one (moby
 //! `api/types/swarm/swarm.go`, `daemon/cluster/convert/swarm.go`).
-#![expect(missing_docs, reason = "the fields are those of the Docker API")]
 
 use std::sync::Arc;
 
@@ -190,7 +189,7 @@ fn set_if_given<T: Default + PartialEq + Clone>(field: &mut T, value: &T) {
 /// `POST /swarm/init`
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-pub struct InitRequest {
+pub(crate) struct InitRequest {
     pub listen_addr: String,
     pub advertise_addr: String,
     pub data_path_addr: String,
@@ -206,7 +205,7 @@ pub struct InitRequest {
 /// `POST /swarm/join`
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-pub struct JoinRequest {
+pub(crate) struct JoinRequest {
     pub listen_addr: String,
     pub advertise_addr: String,
     pub data_path_addr: String,
@@ -218,6 +217,6 @@ pub struct JoinRequest {
 /// `POST /swarm/unlock`
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-pub struct UnlockRequest {
+pub(crate) struct UnlockRequest {
     pub unlock_key: String,
 }

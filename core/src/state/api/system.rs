@@ -1,8 +1,6 @@
 //! The responses to `info`, `version` and `events` (moby `api/types/{system,types}`,
 //! `api/types/events`).
 
-#![expect(missing_docs, reason = "the fields are those of the Docker API")]
-
 use serde::Serialize;
 
 use super::Cluster;
@@ -11,7 +9,7 @@ use crate::state::model::{GenericResource, Labels};
 /// `GET /info`
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Info {
+pub(crate) struct Info {
     #[serde(rename = "ID")]
     pub id: String,
     pub containers: u64,
@@ -46,7 +44,7 @@ pub struct Info {
 /// The plugins of an engine, by type.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Plugins {
+pub(crate) struct Plugins {
     pub volume: Vec<String>,
     pub network: Vec<String>,
     pub authorization: Option<Vec<String>>,
@@ -56,7 +54,7 @@ pub struct Plugins {
 /// The swarm section of `GET /info`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct SwarmStatus {
+pub(crate) struct SwarmStatus {
     #[serde(rename = "NodeID")]
     pub node_id: String,
     pub node_addr: String,
@@ -76,7 +74,7 @@ pub struct SwarmStatus {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct RemoteManager {
+pub(crate) struct RemoteManager {
     #[serde(rename = "NodeID")]
     pub node_id: String,
     #[serde(rename = "Addr")]
@@ -86,7 +84,7 @@ pub struct RemoteManager {
 /// `GET /version`
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Version {
+pub(crate) struct Version {
     pub platform: Platform,
     pub components: Vec<ComponentVersion>,
     pub version: String,
@@ -101,14 +99,14 @@ pub struct Version {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Platform {
+pub(crate) struct Platform {
     #[serde(rename = "Name")]
     pub name: String,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ComponentVersion {
+pub(crate) struct ComponentVersion {
     pub name: String,
     pub version: String,
     pub details: Labels,
@@ -116,7 +114,7 @@ pub struct ComponentVersion {
 
 /// An event in `GET /events`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct EventMessage {
+pub(crate) struct EventMessage {
     /// Only for containers, like the next two fields.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub status: String,
@@ -140,7 +138,7 @@ pub struct EventMessage {
 
 /// The object of an event.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Actor {
+pub(crate) struct Actor {
     #[serde(rename = "ID")]
     pub id: String,
     #[serde(rename = "Attributes")]
@@ -150,7 +148,7 @@ pub struct Actor {
 /// The data of `docker version`: the client and the engine.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct VersionInfo {
+pub(crate) struct VersionInfo {
     pub client: ClientVersion,
     pub server: Version,
 }
@@ -158,7 +156,7 @@ pub struct VersionInfo {
 /// The client section of `docker version`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ClientVersion {
+pub(crate) struct ClientVersion {
     pub version: String,
     pub api_version: String,
     #[serde(rename = "DefaultAPIVersion")]

@@ -1,5 +1,4 @@
 //! Local volumes and cluster volumes (moby `api/types/volume`).
-#![expect(missing_docs, reason = "the fields are those of the Docker API")]
 
 use serde::Serialize;
 
@@ -14,7 +13,7 @@ use crate::state::model::{
 /// A volume.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Volume {
+pub(crate) struct Volume {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster_volume: Option<ClusterVolume>,
     pub created_at: String,
@@ -29,7 +28,7 @@ pub struct Volume {
 /// `GET /volumes`
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct VolumeList {
+pub(crate) struct VolumeList {
     pub volumes: Vec<Volume>,
     pub warnings: Option<Vec<String>>,
 }
@@ -37,7 +36,7 @@ pub struct VolumeList {
 /// The managers' data about a cluster volume.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ClusterVolume {
+pub(crate) struct ClusterVolume {
     #[serde(flatten)]
     pub head: Head,
     pub spec: ClusterVolumeSpec,
@@ -50,7 +49,7 @@ pub struct ClusterVolume {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ClusterVolumeSpec {
+pub(crate) struct ClusterVolumeSpec {
     #[serde(skip_serializing_if = "String::is_empty")]
     pub group: String,
     pub access_mode: AccessMode,
@@ -63,7 +62,7 @@ pub struct ClusterVolumeSpec {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct AccessMode {
+pub(crate) struct AccessMode {
     pub scope: VolumeScope,
     pub sharing: VolumeSharing,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -74,7 +73,7 @@ pub struct AccessMode {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct TopologyRequirement {
+pub(crate) struct TopologyRequirement {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub requisite: Vec<Topology>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -83,21 +82,21 @@ pub struct TopologyRequirement {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct CapacityRange {
+pub(crate) struct CapacityRange {
     pub required_bytes: i64,
     pub limit_bytes: i64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct VolumeSecret {
+pub(crate) struct VolumeSecret {
     pub key: String,
     pub secret: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct PublishStatus {
+pub(crate) struct PublishStatus {
     #[serde(rename = "NodeID")]
     pub node_id: String,
     pub state: VolumePublishState,
@@ -105,7 +104,7 @@ pub struct PublishStatus {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct VolumeInfo {
+pub(crate) struct VolumeInfo {
     #[serde(skip_serializing_if = "is_default")]
     pub capacity_bytes: i64,
     #[serde(rename = "VolumeID")]
@@ -115,7 +114,7 @@ pub struct VolumeInfo {
 }
 
 /// The directory of a local volume on its node.
-pub fn mountpoint(name: &str) -> String {
+pub(crate) fn mountpoint(name: &str) -> String {
     format!("/var/lib/docker/volumes/{name}/_data")
 }
 
@@ -125,7 +124,7 @@ fn or_null(labels: &Labels) -> Option<Labels> {
 
 impl Volume {
     /// A local volume.
-    pub fn of_node(name: &str, volume: &LocalVolume) -> Self {
+    pub(crate) fn of_node(name: &str, volume: &LocalVolume) -> Self {
         Self {
             cluster_volume: None,
             created_at: volume.created_at.to_rfc3339(),
@@ -139,7 +138,7 @@ impl Volume {
     }
 
     /// A cluster volume.
-    pub fn of_cluster(volume: &model::Volume, ids: &IdTexts) -> Self {
+    pub(crate) fn of_cluster(volume: &model::Volume, ids: &IdTexts) -> Self {
         let created_at = volume.meta.created_at.to_rfc3339();
         Self {
             cluster_volume: Some(ClusterVolume::of(volume, ids)),

@@ -12,6 +12,6 @@ mod secret;
 mod token;
 
 pub(crate) use expiry::Signer;
-pub use root::{Issuer, digest_hex, issuer, root_certificate, root_digest};
-pub use secret::unlock_key;
-pub use token::{digest_of_token, join_token, role_of_token, token};
+pub(crate) use root::{digest_hex, issuer, root_certificate, root_digest};
+pub(crate) use secret::unlock_key;
+pub(crate) use token::{digest_of_token, join_token, role_of_token};

@@ -20,7 +20,7 @@ const VALID_SECONDS: u64 = 630_720_000;
 const BLOCKS: u32 = 16;
 
 /// A root certificate in PEM format.
-pub fn root_certificate(seed: u64, root: Root) -> String {
+pub(crate) fn root_certificate(seed: u64, root: Root) -> String {
     let text = to_base64(&der(seed, root));
     let mut pem = "-----BEGIN CERTIFICATE-----\n".to_owned();
     for line in text.as_bytes().chunks(64) {
@@ -31,13 +31,13 @@ pub fn root_certificate(seed: u64, root: Root) -> String {
 }
 
 /// The SHA-256 digest of a root certificate's text.
-pub fn root_digest(seed: u64, root: Root) -> [u8; 32] {
+pub(crate) fn root_digest(seed: u64, root: Root) -> [u8; 32] {
     Sha256::digest(root_certificate(seed, root).as_bytes()).into()
 }
 
 /// The issuer of a certificate, as in the Docker API.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Issuer {
+pub(crate) struct Issuer {
     /// The subject, base64-encoded DER.
     pub subject: String,
     /// The public key, base64-encoded DER.
@@ -45,7 +45,7 @@ pub struct Issuer {
 }
 
 /// The issuer that corresponds to a root certificate.
-pub fn issuer(seed: u64, root: Root) -> Issuer {
+pub(crate) fn issuer(seed: u64, root: Root) -> Issuer {
     Issuer {
         subject: to_base64(&name()),
         public_key: to_base64(&public_key(seed, root)),
@@ -53,7 +53,7 @@ pub fn issuer(seed: u64, root: Root) -> Issuer {
 }
 
 /// Formats a digest as hexadecimal digits.
-pub fn digest_hex(digest: [u8; 32]) -> String {
+pub(crate) fn digest_hex(digest: [u8; 32]) -> String {
     digest.iter().fold(String::new(), |mut text, byte| {
         let _ = write!(text, "{byte:02x}");
         text

@@ -5,7 +5,7 @@ use crate::state::api::to_base64;
 use crate::state::model::SecretNumber;
 
 /// The text of an unlock key: 32 bytes in base64 without padding.
-pub fn unlock_key(seed: u64, secret: SecretNumber) -> String {
+pub(crate) fn unlock_key(seed: u64, secret: SecretNumber) -> String {
     let stream = Stream::new(seed, "unlock keys");
     let half = |half: u32| stream.block_at(secret.0.wrapping_mul(2).wrapping_add(half));
     let mut bytes = [0; 32];

@@ -14,7 +14,7 @@ const DIGEST_LENGTH: usize = 50;
 const SECRET_LENGTH: usize = 25;
 
 /// The current token for joining in a role.
-pub fn join_token(seed: u64, cluster: &Cluster, role: NodeRole) -> String {
+pub(crate) fn join_token(seed: u64, cluster: &Cluster, role: NodeRole) -> String {
     let secret = match role {
         NodeRole::Worker => cluster.join_tokens.worker,
         NodeRole::Manager => cluster.join_tokens.manager,
@@ -23,14 +23,14 @@ pub fn join_token(seed: u64, cluster: &Cluster, role: NodeRole) -> String {
 }
 
 /// The token for a root certificate and a secret.
-pub fn token(seed: u64, root: Root, secret: SecretNumber) -> String {
+pub(crate) fn token(seed: u64, root: Root, secret: SecretNumber) -> String {
     let digest = digest_digits(root_digest(seed, root));
     let secret = base36(Stream::new(seed, "join tokens").block_at(secret.0));
     format!("SWMTKN-1-{digest}-{secret}")
 }
 
 /// The role that a token grants; none if it is wrong or outdated.
-pub fn role_of_token(seed: u64, cluster: &Cluster, token: &str) -> Option<NodeRole> {
+pub(crate) fn role_of_token(seed: u64, cluster: &Cluster, token: &str) -> Option<NodeRole> {
     // Upstream checks the manager token first, which makes no difference.
     [NodeRole::Manager, NodeRole::Worker]
         .into_iter()
@@ -38,7 +38,7 @@ pub fn role_of_token(seed: u64, cluster: &Cluster, token: &str) -> Option<NodeRo
 }
 
 /// The digest in a token, or the error if it is not a valid token.
-pub fn digest_of_token(token: &str) -> Result<[u8; 32], &'static str> {
+pub(crate) fn digest_of_token(token: &str) -> Result<[u8; 32], &'static str> {
     const INVALID: &str = "invalid join token";
     let parts: Vec<&str> = token.split('-').collect();
     let (digest, secret) = match parts.as_slice() {

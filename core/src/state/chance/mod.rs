@@ -34,7 +34,7 @@ pub use ledger::{ChoiceMade, ChoiceOptions};
 pub use list::{Choice, ChoiceList, ChoiceValue};
 pub(crate) use lot::ChoiceLot;
 pub(crate) use pace::SilentManager;
-pub use race::{Race, RaceOutcome};
+pub use race::Race;
 pub(crate) use rule::JoinOrder;
 pub use rule::Ties;
 pub(crate) use tape::{DrawPriority, DrawScript, Tape};

@@ -81,12 +81,12 @@ impl Changed {
     }
 
     /// An agent was assigned a task, which can start or stop its container.
-    pub fn note_assigned(&mut self, service: Option<ServiceId>) {
+    pub(crate) fn note_assigned(&mut self, service: Option<ServiceId>) {
         self.assigned.extend(service);
     }
 
     /// The services that were written, and whether other writes may concern every service.
-    pub fn take_services(&mut self) -> (FlatSet<ServiceId>, bool) {
+    pub(crate) fn take_services(&mut self) -> (FlatSet<ServiceId>, bool) {
         (mem::take(&mut self.services), mem::take(&mut self.others))
     }
 
@@ -96,7 +96,7 @@ impl Changed {
     }
 
     /// The services of which agents were assigned tasks.
-    pub fn take_assigned(&mut self) -> FlatSet<ServiceId> {
+    pub(crate) fn take_assigned(&mut self) -> FlatSet<ServiceId> {
         mem::take(&mut self.assigned)
     }
 }

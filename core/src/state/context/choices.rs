@@ -42,7 +42,7 @@ pub struct Choices {
 }
 
 /// A place in a service: the service name, and a slot number or hostname.
-pub type RecordedSlot = (String, String);
+pub(crate) type RecordedSlot = (String, String);
 
 /// The recorded decisions about one task.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -185,12 +185,12 @@ impl Replay {
     }
 
     /// When the next task in this task's place was created.
-    pub fn next_created_at(&self, store: &Store, task: &Task) -> Option<SimTime> {
+    pub(crate) fn next_created_at(&self, store: &Store, task: &Task) -> Option<SimTime> {
         Some(self.next(store, task)?.created_at)
     }
 
     /// When a node was next marked DOWN.
-    pub fn down_after(&self, hostname: &str, now: SimTime) -> Option<SimTime> {
+    pub(crate) fn down_after(&self, hostname: &str, now: SimTime) -> Option<SimTime> {
         let downs = self.choices.downs.get(hostname)?;
         downs.iter().copied().find(|at| *at > now)
     }
@@ -224,7 +224,7 @@ impl Replay {
     }
 
     /// When a node next became READY.
-    pub fn session_after(&self, hostname: &str, now: SimTime) -> Option<SimTime> {
+    pub(crate) fn session_after(&self, hostname: &str, now: SimTime) -> Option<SimTime> {
         let sessions = self.choices.sessions.get(hostname)?;
         sessions.iter().copied().find(|at| *at > now)
     }
@@ -237,7 +237,7 @@ impl Replay {
 
     /// Whether an update counted a failure before the failed task was replaced, which is a race
     /// upstream: then the replacement had the previous spec.
-    pub fn judges_first(&self, store: &Store, changes: &[Change]) -> bool {
+    pub(crate) fn judges_first(&self, store: &Store, changes: &[Change]) -> bool {
         changes.iter().any(|change| {
             let Change::Task(Delta::Updated { new, .. }) = change else {
                 return false;

@@ -135,7 +135,7 @@ impl From<RaftEvent> for Event {
 
 impl Event {
     /// Whether the event can change which containers accept connections.
-    pub const fn touches_containers(&self) -> bool {
+    pub(crate) const fn touches_containers(&self) -> bool {
         match self {
             Self::SchedulerRound
             | Self::RestartDelayOver { .. }

@@ -18,9 +18,9 @@ mod state_facts;
 mod value_digests;
 mod workloads;
 
-pub use changed::Changed;
-pub(crate) use changed::{ChangedObjects, ContainerNews};
-pub use choices::{Choices, RecordedSlot, Replay, StartFailure, TaskChoice};
+pub(crate) use changed::{Changed, ChangedObjects, ContainerNews};
+pub(crate) use choices::Replay;
+pub use choices::{Choices, StartFailure, TaskChoice};
 pub use event::Event;
 pub(crate) use fault_events::FaultEvent;
 pub(crate) use gaps::{GapKind, Gaps, NotedGap};
@@ -28,9 +28,11 @@ pub(crate) use incidents::{Incidents, LeftData, PendingReason};
 pub(crate) use overrides::{
     AwaitedKind, AwaitedName, OverrideEffect, ServiceOverrides, SpecChange, SpecOverride,
 };
-pub use recent::RecentChanges;
-pub use record::{RaftStep, Record, RecordKind, Trace};
-pub use settings::{Amendment, Components, Settings};
+pub(crate) use recent::RecentChanges;
+pub(crate) use record::Trace;
+pub use record::{RaftStep, Record, RecordKind};
+pub(crate) use settings::Amendment;
+pub use settings::{Components, Settings};
 pub(crate) use shared_paths::{SharedPaths, is_within};
 pub(crate) use value_digests::ValueDigests;
 #[cfg(feature = "schema")]
@@ -42,7 +44,7 @@ use std::sync::Arc;
 use crate::base::budget::Meter;
 use crate::base::collections::{BTreeMap, FlatMap};
 use crate::base::ids::{IdTexts, NodeId, ServiceId, TaskId};
-pub use crate::base::kernel::{EventQueue, Timer};
+pub(crate) use crate::base::kernel::{EventQueue, Timer};
 use crate::base::mask::ValueMask;
 use crate::base::rng::Stream;
 use crate::base::time::{SECOND, SimTime};
@@ -50,7 +52,7 @@ use crate::shell::HostShells;
 use crate::state::chance::{Chance, ChoiceList, Chooser};
 use crate::state::endpoints::{Endpoints, ServiceEndpoints};
 use crate::state::engine::bugs::EngineBug;
-use crate::state::engine::{HostPorts, Hosts, ImageMemory, Images, LocalVolumes};
+use crate::state::engine::{HostPorts, Hosts, Images, LocalVolumes};
 use crate::state::model::{Node, NodeDescription, SpecEdit};
 use crate::state::network::{Absences, HostNetwork};
 use crate::state::observed::Observed;
@@ -255,7 +257,7 @@ impl Context {
     }
 
     /// The Raft group, with everything it needs from the simulation.
-    pub fn raft_mut(&mut self) -> (&mut Group, Surroundings<'_, Event>) {
+    pub(crate) fn raft_mut(&mut self) -> (&mut Group, Surroundings<'_, Event>) {
         let raft = &self.store.cluster().spec.raft;
         let is_seeded = self.is_seeded();
 
@@ -323,7 +325,7 @@ impl Context {
 
     /// When a disconnected node reconnected in the recording that the run follows. None if that is
     /// implausibly late.
-    pub fn recorded_session(&self, node: NodeId) -> Option<SimTime> {
+    pub(crate) fn recorded_session(&self, node: NodeId) -> Option<SimTime> {
         let followed = self.followed.as_ref()?;
         let at = followed.session_after(self.store.node(node)?.hostname(), self.now)?;
         (at.since(self.now) <= SESSION_WITHIN_NS).then_some(at)

@@ -30,7 +30,7 @@ mod tag {
 }
 
 /// The trace of a swarm.
-pub type Trace = kernel::Trace<RecordKind>;
+pub(crate) type Trace = kernel::Trace<RecordKind>;
 /// A record of a trace.
 pub type Record = kernel::Record<RecordKind>;
 

@@ -45,7 +45,7 @@ fn is_windows(machine: &NodeDescription) -> bool {
 }
 
 /// Checks a task before the agent accepts it (`validateMounts`).
-pub fn check_task(spec: &TaskSpec, machine: &NodeDescription) -> Result<(), String> {
+pub(crate) fn check_task(spec: &TaskSpec, machine: &NodeDescription) -> Result<(), String> {
     if is_windows(machine) {
         return Ok(());
     }
@@ -75,7 +75,7 @@ fn check_task_mount(mount: &Mount) -> Result<(), String> {
 }
 
 /// Checks the settings of a new container (`verifyContainerSettings`, `create`).
-pub fn check_create(spec: &TaskSpec, machine: &NodeDescription) -> Result<(), String> {
+pub(crate) fn check_create(spec: &TaskSpec, machine: &NodeDescription) -> Result<(), String> {
     if is_windows(machine) {
         return Ok(());
     }
@@ -295,7 +295,7 @@ fn check_log_options(driver: &DriverConfig) -> Result<(), String> {
 
 /// Whether a task shares the network of its machine. That network excludes all others, including
 /// the ingress network (`updateNetworkSettings`).
-pub fn check_networks(networks: &[NetworkAttachment]) -> Result<bool, &'static str> {
+pub(crate) fn check_networks(networks: &[NetworkAttachment]) -> Result<bool, &'static str> {
     match networks.iter().position(|it| it.network.driver() == "host") {
         None => Ok(false),
         Some(0) if networks.len() == 1 => Ok(true),
@@ -312,7 +312,7 @@ pub fn check_networks(networks: &[NetworkAttachment]) -> Result<bool, &'static s
 
 /// Checks what the runtime refuses at the start: kernel parameters that would change the whole
 /// machine.
-pub fn check_start(spec: &TaskSpec, is_host_network: bool) -> Result<(), String> {
+pub(crate) fn check_start(spec: &TaskSpec, is_host_network: bool) -> Result<(), String> {
     for name in spec.container.runtime.sysctls.keys() {
         let why = match name.split_once(['.', '/']) {
             Some(("net", _)) if is_host_network => "not allowed in host network namespace",

@@ -65,20 +65,23 @@ impl Hosts {
     }
 
     /// A number that was not returned before, to derive an id from.
-    pub fn next_serial(&mut self) -> u32 {
+    pub(crate) fn next_serial(&mut self) -> u32 {
         self.serial += 1;
         self.serial
     }
 
     /// The endpoints of a standalone container.
-    pub fn endpoints_of(&self, container: TaskId) -> impl Iterator<Item = &LocalEndpoint> {
+    pub(crate) fn endpoints_of(&self, container: TaskId) -> impl Iterator<Item = &LocalEndpoint> {
         self.endpoints
             .iter()
             .filter(move |endpoint| endpoint.container == container)
     }
 
     /// The endpoints of standalone containers in the network with this id.
-    pub fn endpoints_in<'h>(&'h self, network: &'h str) -> impl Iterator<Item = &'h LocalEndpoint> {
+    pub(crate) fn endpoints_in<'h>(
+        &'h self,
+        network: &'h str,
+    ) -> impl Iterator<Item = &'h LocalEndpoint> {
         self.endpoints
             .iter()
             .filter(move |endpoint| endpoint.network_id == network)
@@ -120,6 +123,6 @@ pub struct LocalEndpoint {
 }
 
 /// Whether a name is reserved for a predefined network. These have no name resolution.
-pub fn is_predefined_network(name: &str) -> bool {
+pub(crate) fn is_predefined_network(name: &str) -> bool {
     matches!(name, "bridge" | "host" | "none" | "default")
 }

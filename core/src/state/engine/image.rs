@@ -7,7 +7,7 @@ use crate::base::time::MILLISECOND;
 use crate::base::units::{Bytes, Duration, Probability};
 
 /// Default time to handle a request.
-pub const SERVICE_TIME: Duration = Duration(10 * MILLISECOND);
+pub(crate) const SERVICE_TIME: Duration = Duration(10 * MILLISECOND);
 
 /// An image: its size and the behaviour of its containers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -95,7 +95,7 @@ pub struct Serving {
 
 impl Serving {
     /// The median time to handle a request on a node.
-    pub fn service_time_at(&self, hostname: &str) -> Option<Duration> {
+    pub(crate) fn service_time_at(&self, hostname: &str) -> Option<Duration> {
         let on_node = self.service_time_on.get(hostname).copied();
         on_node.or(self.service_time)
     }

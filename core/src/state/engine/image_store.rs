@@ -12,7 +12,7 @@ use crate::base::ids::engine_id;
 use crate::base::time::SimTime;
 
 /// The name under which a scenario declares all images that it does not list.
-pub const ALL_OTHER_IMAGES: &str = "*";
+pub(crate) const ALL_OTHER_IMAGES: &str = "*";
 
 /// An image, whatever names it has.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,12 +38,12 @@ impl Content {
 }
 
 /// The id of the image with this digest.
-pub fn image_id(digest: &str) -> String {
+pub(crate) fn image_id(digest: &str) -> String {
     format!("sha256:{}", engine_id(0, digest))
 }
 
 /// Splits a familiar name into its repository and its tag or digest.
-pub fn split_name(name: &str) -> (&str, &str) {
+pub(crate) fn split_name(name: &str) -> (&str, &str) {
     name.split_once('@')
         .or_else(|| name.rsplit_once(':'))
         .unwrap_or((name, ""))
@@ -122,7 +122,7 @@ impl ImageStore {
     }
 
     /// The image with this digest.
-    pub fn with_digest(&self, digest: &str) -> Option<&LocalImage> {
+    pub(crate) fn with_digest(&self, digest: &str) -> Option<&LocalImage> {
         self.images
             .iter()
             .find(|image| *image.content.digest == *digest)
@@ -302,7 +302,7 @@ impl Images {
     }
 
     /// The images of a machine, to change them.
-    pub fn of_mut(&mut self, host: &str, now: SimTime) -> &mut ImageStore {
+    pub(crate) fn of_mut(&mut self, host: &str, now: SimTime) -> &mut ImageStore {
         let entry = Arc::make_mut(&mut self.machines).entry(host.into());
         let store = Arc::make_mut(entry.or_insert_with(|| Arc::clone(&self.common)));
         store.complete_pulls(now);

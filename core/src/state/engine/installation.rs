@@ -17,7 +17,7 @@ pub(crate) const ENGINE_VERSION: &str = "28.2.2";
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "ImageStore"))]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum ImageBackend {
+pub enum ImageBackend {
     /// The classic store. An engine that is upgraded to Docker 29 keeps it.
     #[default]
     Overlay2,

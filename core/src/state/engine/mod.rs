@@ -8,7 +8,7 @@
 //! and `bugs` what each version gets wrong. `installation` has the choice of a version and of an
 //! image store. `config` reads `daemon.json`.
 
-pub mod bugs;
+pub(crate) mod bugs;
 mod checks;
 mod config;
 mod host;
@@ -24,26 +24,27 @@ mod tag;
 mod timing;
 mod well_known;
 
-pub use checks::{check_create, check_networks, check_start, check_task};
+pub(crate) use checks::{check_create, check_networks, check_start, check_task};
 pub(crate) use config::{ENGINE_CONFIG, EngineConfig};
-pub use host::{Hosts, LocalEndpoint, LocalNetwork, is_predefined_network};
-pub use image::{Behaviour, Health, Image, OnSigterm, OutputLine, SERVICE_TIME, Serving};
-pub use image_store::{
+pub(crate) use host::{Hosts, LocalEndpoint, LocalNetwork, is_predefined_network};
+pub use image::{Behaviour, Health, Image, Serving};
+pub(crate) use image::{OnSigterm, OutputLine, SERVICE_TIME};
+pub(crate) use image_store::{
     ALL_OTHER_IMAGES, Content, ImageStore, Images, LocalImage, image_id, split_name,
 };
-pub(crate) use installation::{ENGINE_VERSION, ImageBackend};
-pub use installation::{EngineRelease, InvalidEngine};
+pub use installation::EngineRelease;
+pub(crate) use installation::{ENGINE_VERSION, ImageBackend, InvalidEngine};
 pub(crate) use memory::ImageMemory;
-pub use ports::{BoundPort, HostPorts, endpoint_error};
+pub(crate) use ports::{BoundPort, HostPorts, endpoint_error};
 pub use registries::RegistrySelector;
 pub(crate) use registries::{HUB, StoppedRegistries, registry_host};
-pub use session::{Assignments, StatusReport};
+pub(crate) use session::{Assignments, StatusReport};
 pub(crate) use tag::{image_name, is_official, tag_version};
-pub use timing::{EngineTiming, STORAGE_PLUGIN_NS};
+pub(crate) use timing::{EngineTiming, STORAGE_PLUGIN_NS};
 pub(crate) use well_known::{ImageRole, WellKnownImage};
 
 use crate::base::collections::BTreeMap;
 use crate::state::model::LocalVolume;
 
 /// The local volumes of all machines, by hostname and name.
-pub type LocalVolumes = BTreeMap<String, BTreeMap<String, LocalVolume>>;
+pub(crate) type LocalVolumes = BTreeMap<String, BTreeMap<String, LocalVolume>>;

@@ -78,7 +78,7 @@ impl HostPorts {
 
     /// Returns the ports that a container gets if it starts now, without taking them. `busy` are
     /// those of running tasks.
-    pub fn allocate(
+    pub(crate) fn allocate(
         &self,
         host: &str,
         wanted: &[BoundPort],
@@ -152,7 +152,7 @@ fn ephemeral_ports_after(last: u32) -> impl Iterator<Item = u32> {
 }
 
 /// The error of a start that could not bind a port.
-pub fn endpoint_error(container: &str, endpoint_id: &str, why: &str) -> String {
+pub(crate) fn endpoint_error(container: &str, endpoint_id: &str, why: &str) -> String {
     format!(
         "failed to set up container networking: driver failed programming external connectivity on \
          endpoint {container} ({endpoint_id}): {why}"

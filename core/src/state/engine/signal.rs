@@ -1,9 +1,9 @@
 //! Signals by name and number (`moby/sys/signal`).
 
 /// SIGKILL.
-pub const KILL: u32 = 9;
+pub(crate) const KILL: u32 = 9;
 /// SIGTERM.
-pub const TERM: u32 = 15;
+pub(crate) const TERM: u32 = 15;
 /// The first real-time signal.
 const RTMIN: u32 = 34;
 /// The last real-time signal, and the highest of all.
@@ -17,7 +17,7 @@ const NAMES: [&str; 31] = [
 ];
 
 /// The number of a signal, given by number or name; none if it does not exist.
-pub fn signal_number(text: &str) -> Option<u32> {
+pub(crate) fn signal_number(text: &str) -> Option<u32> {
     if let Ok(number) = text.parse::<u32>() {
         return (1..=RTMAX).contains(&number).then_some(number);
     }

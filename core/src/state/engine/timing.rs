@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use crate::base::time::MILLISECOND;
 
 /// Duration of each operation of a CSI plugin; an assumption, not a measurement.
-pub const STORAGE_PLUGIN_NS: u64 = 500 * MILLISECOND;
+pub(crate) const STORAGE_PLUGIN_NS: u64 = 500 * MILLISECOND;
 
 /// Durations of engine operations, in nanoseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,7 +1,5 @@
 //! The sentences with which an experiment answers its question. They have no full stop.
 
-#![expect(unreachable_pub, reason = "`messages!` declares public functions")]
-
 use super::{AnyOf, CommandLine, Message, messages};
 use crate::base::units::Duration;
 

@@ -101,7 +101,7 @@ impl Serialize for Argument {
 }
 
 /// A type that messages take as an argument.
-pub trait Parameter {
+pub(crate) trait Parameter {
     /// The type of the argument in TypeScript.
     const TYPESCRIPT: &'static str;
     /// How the argument is read from JSON.
@@ -113,16 +113,16 @@ pub trait Parameter {
 
 /// A command to type in a terminal. Reports quote names in it, so that it can be copied.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct CommandLine(String);
+pub(crate) struct CommandLine(String);
 
 impl CommandLine {
     /// A command as it was typed.
-    pub fn typed(line: &str) -> Self {
+    pub(crate) fn typed(line: &str) -> Self {
         Self(line.to_owned())
     }
 
     /// A command with its last argument, which is quoted if a shell would change it.
-    pub fn with(command: &str, argument: &str) -> Self {
+    pub(crate) fn with(command: &str, argument: &str) -> Self {
         Self(format!("{command} {}", quoted(argument)))
     }
 }
@@ -140,7 +140,7 @@ impl AnyOf {
 
 /// The direction of an update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum UpdateKind {
+pub(crate) enum UpdateKind {
     /// To the new spec.
     Update,
     /// Back to the previous one.

@@ -1,7 +1,5 @@
 //! Chains of causes: an effect, what has set it off, and what the swarm then waited for.
 
-#![expect(unreachable_pub, reason = "`messages!` declares public functions")]
-
 use super::{CommandLine, Message, messages};
 use crate::base::units::Duration;
 

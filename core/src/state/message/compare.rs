@@ -26,8 +26,6 @@ messages! {
     notice() = "notice";
     /// Something that has gone wrong in one of the runs.
     finding() = "finding";
-    /// Something that waits without end in one of the runs.
-    waits() = "waits";
 
     /// An expectation that fails.
     fails(seen: Message) = "✗ {seen}";
@@ -37,8 +35,6 @@ messages! {
     duration(duration_ns: Duration) = "{duration_ns}";
     /// A part of a whole.
     count_of(count: u64, all: u64) = "{count} of {all}";
-    /// Nothing took any time.
-    never() = "never";
     /// An update that goes on at the end of the run.
     not_ended() = "has not ended";
     /// An expectation about a moment that the run did not reach.

@@ -25,7 +25,7 @@ macro_rules! messages {
     )*) => {
         $(
             $(#[doc = $about])+
-            pub fn $code($($name: $kind),*) -> $crate::state::message::Message {
+            pub(crate) fn $code($($name: $kind),*) -> $crate::state::message::Message {
                 static WORDING: $crate::state::message::Wording = $crate::state::message::Wording {
                     code: concat!($part, ".", stringify!($code)),
                     english: $english,

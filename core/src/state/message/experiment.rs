@@ -1,7 +1,5 @@
 //! The rows, the cells and the causes of an experiment.
 
-#![expect(unreachable_pub, reason = "`messages!` declares public functions")]
-
 use super::{Message, messages};
 use crate::base::units::Duration;
 

@@ -4,8 +4,6 @@
 //! `place` has its preposition, as in `on worker1`. The playground fetches the Korean of this file
 //! only with an explanation, so no other report may send these messages.
 
-#![expect(unreachable_pub, reason = "`messages!` declares public functions")]
-
 use super::{Message, messages};
 use crate::base::units::Duration;
 use crate::state::model::TaskState;

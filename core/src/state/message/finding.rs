@@ -1,7 +1,5 @@
 //! What is wrong with a swarm, and what helps.
 
-#![expect(unreachable_pub, reason = "`messages!` declares public functions")]
-
 use super::{Message, messages};
 use crate::base::units::Duration;
 

@@ -16,32 +16,32 @@
 pub(crate) mod answer;
 mod argument;
 pub(crate) mod cause;
-pub mod check;
-pub mod cluster;
-pub mod compare;
+pub(crate) mod check;
+pub(crate) mod cluster;
+pub(crate) mod compare;
 mod define;
-pub mod event;
-pub mod expect;
+pub(crate) mod event;
+pub(crate) mod expect;
 pub(crate) mod experiment;
 pub(crate) mod explanation;
-pub mod fault;
+pub(crate) mod fault;
 pub(crate) mod finding;
 pub(crate) mod narration;
 pub(crate) mod page;
-pub mod placement;
-pub mod problem;
+pub(crate) mod placement;
+pub(crate) mod problem;
 pub(crate) mod proxy;
 mod read;
 pub(crate) mod reason;
 mod retired;
-pub mod risk;
+pub(crate) mod risk;
 mod rounding;
-pub mod service;
+pub(crate) mod service;
 pub(crate) mod service_table;
-pub mod task;
+pub(crate) mod task;
 pub(crate) mod timetable;
-pub mod tip;
-pub mod traffic;
+pub(crate) mod tip;
+pub(crate) mod traffic;
 mod wording;
 
 use std::fmt;
@@ -49,12 +49,11 @@ use std::fmt;
 use serde::ser::{Serialize, SerializeMap, SerializeStruct, Serializer};
 
 use crate::base::mask::ValueMask;
-pub use argument::{AnyOf, Argument, CommandLine, Parameter, UpdateKind};
+pub(crate) use argument::{AnyOf, Argument, CommandLine, Parameter, UpdateKind};
 pub use define::CatalogueEntry;
 use define::messages;
-pub use read::Shape;
-pub(crate) use wording::NAME_COUNT_MAX;
-pub use wording::{any_of, listed};
+pub(crate) use read::Shape;
+pub(crate) use wording::{NAME_COUNT_MAX, listed};
 
 /// A message for the user.
 #[derive(Clone, PartialEq, Eq)]
@@ -219,7 +218,7 @@ impl schemars::JsonSchema for Message {
 }
 
 /// Joins several messages into one. `join` combines two of them.
-pub fn joined(
+pub(crate) fn joined(
     messages: impl IntoIterator<Item = Message>,
     join: fn(Message, Message) -> Message,
 ) -> Option<Message> {

@@ -1,8 +1,6 @@
 //! The sentences of the narrator: what has just happened, how the swarm stands, and what it waits
 //! for.
 
-#![expect(unreachable_pub, reason = "`messages!` declares public functions")]
-
 use super::{CommandLine, Message, messages};
 use crate::base::units::Duration;
 

@@ -1,7 +1,5 @@
 //! Warnings about a Markdown page whose run is not what the page says.
 
-#![expect(unreachable_pub, reason = "`messages!` declares public functions")]
-
 use super::{Message, messages};
 
 messages! {

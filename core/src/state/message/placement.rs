@@ -100,18 +100,6 @@ messages! {
     /// Changes that place a task only together.
     changes(first: Message, others: Message) = "{first} and {others}";
 
-    /// The first task of a group, or one by itself.
-    best() = "the best of the nodes that pass";
-    /// The node before it has got a task, and is worse now.
-    became_better() = "after the previous task, this node became the better one";
-    /// The node gets another task.
-    still_best() = "the node that got the task before is still no worse than the next";
-    /// All nodes have as many tasks as they should have, and tasks are left.
-    in_turn() = "the candidates are balanced, so they take turns";
-    /// The better nodes are full.
-    others_are_full() = "the nodes before it have no room left";
-    /// A task of a global service, or one with a cluster volume.
-    belongs_here() = "it belongs there, and the node can take it";
     /// SwarmKit's reason why no node takes a task.
     no_node(error: &str) = "{error}";
 
@@ -123,8 +111,6 @@ messages! {
     no_such_node(node: &str) = "the swarm has no {node} at that time";
     /// The node of the other run does not pass in this one.
     cannot_take(node: &str, reason: Message) = "{node} cannot take it: {reason}";
-    /// The spread preferences decide.
-    other_branch(node: &str) = "{node} is in another group of the spread preference, which has enough tasks";
     /// Recent failures decide.
     fewer_failures(count: u64, node: &str, other_count: u64) =
         "it has fewer recent failures of the service ({count}) than {node} ({other_count})";

@@ -1,7 +1,5 @@
 //! Why a proxy exits, or does not serve a route.
 
-#![expect(unreachable_pub, reason = "`messages!` declares public functions")]
-
 use super::messages;
 
 messages! {

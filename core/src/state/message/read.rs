@@ -8,7 +8,7 @@ use super::{Argument, Message, catalog, retired_catalog};
 
 /// The variant of [`Argument`] that a parameter has. Its JSON alone does not tell.
 #[derive(Clone, Copy, Debug)]
-pub enum Shape {
+pub(crate) enum Shape {
     /// A text or a word.
     Text,
     /// Names.

@@ -4,8 +4,6 @@
 //! chosen node or group, and `other_count` about its rival, both just before the decision.
 //! `other_total` includes the tasks that the scheduler places in the same batch.
 
-#![expect(unreachable_pub, reason = "`messages!` declares public functions")]
-
 use super::{Message, messages};
 
 messages! {

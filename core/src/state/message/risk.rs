@@ -6,8 +6,6 @@ use crate::base::units::Duration;
 messages! {
     in "risk";
 
-    /// A task has moved, and its volume has not.
-    data_left_behind(what: &str) = "{what}";
     /// A service mounts another volume at the same place, or none.
     volume_replaced(volume: &str, #[quoted] target: &str) =
         "starts without its data, because the volume {volume} is no longer mounted at {target}";

@@ -1,7 +1,5 @@
 //! The titles and cells of the table in which `check` says what becomes of each service.
 
-#![expect(unreachable_pub, reason = "`messages!` declares public functions")]
-
 use super::{Message, messages};
 use crate::base::units::Duration;
 

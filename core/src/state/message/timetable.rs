@@ -1,8 +1,6 @@
 //! The rows of a timetable, and the steps of a scenario. They are in the present tense, as a
 //! teacher tells a run.
 
-#![expect(unreachable_pub, reason = "`messages!` declares public functions")]
-
 use super::{CommandLine, Message, messages};
 use crate::base::units::Duration;
 

@@ -9,7 +9,7 @@ use super::Message;
 pub(crate) const NAME_COUNT_MAX: usize = 4;
 
 /// A list of names. If there are many, the last ones are only counted.
-pub fn listed<T: AsRef<str>>(names: &[T]) -> String {
+pub(crate) fn listed<T: AsRef<str>>(names: &[T]) -> String {
     if names.len() <= NAME_COUNT_MAX {
         return with_commas(names);
     }
@@ -20,7 +20,7 @@ pub fn listed<T: AsRef<str>>(names: &[T]) -> String {
 }
 
 /// Names as alternatives: `worker1, worker2 or worker3`.
-pub fn any_of<T: AsRef<str>>(names: &[T]) -> String {
+pub(crate) fn any_of<T: AsRef<str>>(names: &[T]) -> String {
     match names {
         [] => String::new(),
         [name] => name.as_ref().to_owned(),

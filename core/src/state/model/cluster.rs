@@ -38,7 +38,7 @@ pub struct Cluster {
 
 impl Cluster {
     /// Generates a new secret.
-    pub fn make_secret(&mut self) -> SecretNumber {
+    pub(crate) fn make_secret(&mut self) -> SecretNumber {
         let secret = SecretNumber(self.secrets.0);
         self.secrets.0 += 1;
         secret
@@ -97,7 +97,7 @@ impl Default for RootCa {
 
 impl RootCa {
     /// Generates a new root certificate.
-    pub fn make_root(&mut self, now: SimTime) -> Root {
+    pub(crate) fn make_root(&mut self, now: SimTime) -> Root {
         let root = Root {
             number: self.root_count,
             created_at: now,
@@ -107,7 +107,7 @@ impl RootCa {
     }
 
     /// The root certificate that currently signs node certificates.
-    pub fn signing(&self) -> Root {
+    pub(crate) fn signing(&self) -> Root {
         self.rotation.unwrap_or(self.root)
     }
 }
@@ -316,7 +316,7 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 }
 
 /// The contents of a secret or config.
-pub type Data = Arc<[u8]>;
+pub(crate) type Data = Arc<[u8]>;
 
 /// A secret: data that is only available to tasks that use it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -22,42 +22,42 @@ mod task_name;
 mod text;
 mod volume;
 
-pub use address::{Cidr, NoCidr};
-pub use cluster::{
-    CaConfig, Cluster, ClusterSpec, Config, Data, DispatcherConfig, EncryptionConfig, ExternalCa,
-    Founding, JoinTokens, OrchestrationConfig, RaftConfig, Root, RootCa, Secret, SecretCount,
-    SecretNumber,
+pub(crate) use address::Cidr;
+pub(crate) use cluster::{
+    CaConfig, Cluster, ClusterSpec, Config, Data, DispatcherConfig, ExternalCa, Founding,
+    RaftConfig, Root, Secret, SecretNumber,
 };
-pub use form::SpecForm;
-pub(crate) use form::SpecPart;
+pub(crate) use form::{SpecForm, SpecPart};
 pub(crate) use image_name::familiar_name;
-pub use network::{
-    IpamConfig, Network, NetworkAttachment, NetworkAttachmentConfig, NetworkSpec, OVERLAY,
-    PREDEFINED_LABEL, VirtualIp,
+pub(crate) use network::{
+    IpamConfig, NetworkAttachmentConfig, OVERLAY, PREDEFINED_LABEL, VirtualIp,
 };
+pub use network::{Network, NetworkAttachment, NetworkSpec};
 pub(crate) use node::GO_PLATFORMS;
 pub use node::{
     Availability, Certificate, Engine, Node, NodeCsiInfo, NodeDescription, NodeRole, NodeSpec,
     NodeState, NodeStatus, Platform, Plugin,
 };
 pub use resources::{GenericRequest, GenericResource, Resources};
-pub use runtime::{
-    CredentialSpec, DnsConfig, FileReference, Privileges, RuntimeOptions, SecurityProfile,
-    SelinuxContext, Ulimit,
+pub(crate) use runtime::{
+    CredentialSpec, DnsConfig, FileReference, Privileges, RuntimeOptions, Ulimit,
 };
 pub use service::{
-    ContainerSpec, DriverConfig, Endpoint, EndpointMode, EndpointSpec, FailureAction, HealthConfig,
-    JobStatus, Mount, MountOptions, MountType, Placement, PortConfig, PortProtocol, PublishMode,
-    PullOptions, ResourceAmounts, ResourceRequirements, RestartCondition, RestartPolicy, Service,
-    ServiceMode, ServiceSpec, TaskSpec, UpdateConfig, UpdateOrder, UpdateState, UpdateStatus,
+    ContainerSpec, DriverConfig, Endpoint, EndpointSpec, FailureAction, JobStatus, Mount,
+    MountType, Placement, PortConfig, PortProtocol, PublishMode, ResourceAmounts,
+    ResourceRequirements, RestartCondition, RestartPolicy, Service, ServiceMode, ServiceSpec,
+    TaskSpec, UpdateConfig, UpdateOrder, UpdateState, UpdateStatus,
 };
+pub(crate) use service::{EndpointMode, HealthConfig, MountOptions, PullOptions};
 pub(crate) use spec_edit::SpecEdit;
 pub(crate) use spec_repair::SpecRepair;
-pub use task::{ContainerStatus, JobIteration, SlotKey, Task, TaskState, TaskStatus};
+pub(crate) use task::ContainerStatus;
+pub use task::{JobIteration, SlotKey, Task, TaskState, TaskStatus};
 pub(crate) use task_name::TaskName;
 pub use text::Text;
+pub(crate) use volume::LocalVolume;
 pub use volume::{
-    LocalVolume, Volume, VolumeAccess, VolumeAttachment, VolumeAvailability, VolumePublishState,
+    Volume, VolumeAccess, VolumeAttachment, VolumeAvailability, VolumePublishState,
     VolumePublishStatus, VolumeRequest, VolumeScope, VolumeSharing,
 };
 
@@ -67,7 +67,7 @@ use crate::base::collections::BTreeMap;
 use crate::base::time::SimTime;
 
 /// The label with the name of an object's stack.
-pub const LABEL_NAMESPACE: &str = "com.docker.stack.namespace";
+pub(crate) const LABEL_NAMESPACE: &str = "com.docker.stack.namespace";
 
 /// Labels of an object. Ordered, so that iteration is deterministic.
 pub type Labels = BTreeMap<String, String>;

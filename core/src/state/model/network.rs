@@ -10,11 +10,11 @@ use super::{Annotations, Cidr, Labels, Meta};
 use crate::base::ids::NetworkId;
 
 /// The driver of networks that span several nodes.
-pub const OVERLAY: &str = "overlay";
+pub(crate) const OVERLAY: &str = "overlay";
 
 /// The label of the predefined networks `host` and `bridge`, which every swarm has
 /// (`manager/allocator/networkallocator`).
-pub const PREDEFINED_LABEL: &str = "com.docker.swarm.predefined";
+pub(crate) const PREDEFINED_LABEL: &str = "com.docker.swarm.predefined";
 
 /// A network of the swarm.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -71,7 +71,6 @@ pub struct RuntimeOptions {
 /// `api/types/swarm/container.go`). They are stored and shown but have no effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-#[expect(missing_docs, reason = "the names are those of the Docker API")]
 pub struct Privileges {
     pub credential_spec: Option<CredentialSpec>,
     #[serde(rename = "SELinuxContext")]
@@ -86,7 +85,6 @@ pub struct Privileges {
 /// The credential spec of a Windows container; only one of the fields is set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-#[expect(missing_docs, reason = "the names are those of the Docker API")]
 pub struct CredentialSpec {
     pub config: String,
     pub file: String,
@@ -96,7 +94,6 @@ pub struct CredentialSpec {
 /// The `SELinux` labels of a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-#[expect(missing_docs, reason = "the names are those of the Docker API")]
 pub struct SelinuxContext {
     pub disable: bool,
     pub user: String,
@@ -109,7 +106,6 @@ pub struct SelinuxContext {
 /// The seccomp or `AppArmor` profile of a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
-#[expect(missing_docs, reason = "the names are those of the Docker API")]
 pub struct SecurityProfile {
     #[serde(skip_serializing_if = "String::is_empty")]
     pub mode: String,

@@ -4,7 +4,7 @@
 
 /// Whether a text has the form of an IPv6 address, with or without brackets, a port or a prefix
 /// length.
-pub fn is_address(text: &str) -> bool {
+pub(crate) fn is_address(text: &str) -> bool {
     let is_allowed = |c: char| c.is_ascii_hexdigit() || "[]:./".contains(c);
     // An address that is not abbreviated has eight groups.
     let has_all_groups = text.contains("::") || text.matches(':').count() >= 7;
@@ -12,7 +12,7 @@ pub fn is_address(text: &str) -> bool {
 }
 
 /// The error for a flag or an address that needs IPv6.
-pub fn refusal(what: &str) -> String {
+pub(crate) fn refusal(what: &str) -> String {
     format!(
         "{what}: IPv6 is not simulated, because the routing mesh and virtual IPs of a swarm only \
          balance IPv4. Use IPv4"

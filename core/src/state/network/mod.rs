@@ -7,12 +7,11 @@
 //! Not modelled: bandwidth, and packet loss.
 
 mod gossip;
-pub mod ipv6;
+pub(crate) mod ipv6;
 mod syn;
 
 pub(crate) use gossip::{Absences, silence_ns};
-pub(crate) use syn::resend_pause_ns;
-pub use syn::{SYN_RETRIES, SYN_TIMEOUT_NS, syn_pause_ns};
+pub(crate) use syn::{SYN_RETRIES, SYN_TIMEOUT_NS, resend_pause_ns, syn_pause_ns};
 
 use std::hash::{BuildHasherDefault, DefaultHasher};
 
@@ -23,7 +22,7 @@ use crate::base::ids::NodeId;
 use crate::base::time::{MICROSECOND, SimTime};
 
 /// Default one-way latency, typical within a data centre; an assumption, not a measurement.
-pub const LATENCY_NS: u64 = 200 * MICROSECOND;
+pub(crate) const LATENCY_NS: u64 = 200 * MICROSECOND;
 
 /// The default port of managers.
 pub(crate) const MANAGER_PORT: u16 = 2377;
@@ -128,13 +127,13 @@ impl HostNetwork {
     }
 
     /// The default latency.
-    pub fn usual_latency_ns(&self) -> u64 {
+    pub(crate) fn usual_latency_ns(&self) -> u64 {
         self.latency_ns
     }
 
     /// Whether a host can communicate with clients outside of the swarm. Hosts that are partitioned
     /// from all others cannot.
-    pub fn connects_outside(&self, node: NodeId) -> bool {
+    pub(crate) fn connects_outside(&self, node: NodeId) -> bool {
         let mut cuts = self.partitions.values();
         !cuts.any(|cut| cut.to.is_none() && cut.from.contains(&node))
     }
@@ -207,7 +206,7 @@ impl HostNetwork {
     }
 
     /// The latency from one host to another.
-    pub fn latency_ns(&self, from: NodeId, to: NodeId) -> u64 {
+    pub(crate) fn latency_ns(&self, from: NodeId, to: NodeId) -> u64 {
         if from == to {
             return 0;
         }
@@ -217,22 +216,22 @@ impl HostNetwork {
 
     /// The latency above the default. Except for Raft, the default is already part of the measured
     /// durations.
-    pub fn extra_ns(&self, from: NodeId, to: NodeId) -> u64 {
+    pub(crate) fn extra_ns(&self, from: NodeId, to: NodeId) -> u64 {
         self.latency_ns(from, to).saturating_sub(self.latency_ns)
     }
 
     /// The round-trip time above the default.
-    pub fn extra_round_trip_ns(&self, a: NodeId, b: NodeId) -> u64 {
+    pub(crate) fn extra_round_trip_ns(&self, a: NodeId, b: NodeId) -> u64 {
         self.extra_ns(a, b).saturating_add(self.extra_ns(b, a))
     }
 
     /// Whether the round-trip time is above the default.
-    pub fn is_slow(&self, a: NodeId, b: NodeId) -> bool {
+    pub(crate) fn is_slow(&self, a: NodeId, b: NodeId) -> bool {
         self.extra_round_trip_ns(a, b) > 0
     }
 
     /// The round-trip time between two hosts.
-    pub fn round_trip_ns(&self, a: NodeId, b: NodeId) -> u64 {
+    pub(crate) fn round_trip_ns(&self, a: NodeId, b: NodeId) -> u64 {
         self.latency_ns(a, b).saturating_add(self.latency_ns(b, a))
     }
 
@@ -242,7 +241,12 @@ impl HostNetwork {
     }
 
     /// Starts a partition and records its time, from which gossip is cut.
-    pub fn partition_at(&mut self, name: impl Into<String>, partition: Partition, now: SimTime) {
+    pub(crate) fn partition_at(
+        &mut self,
+        name: impl Into<String>,
+        partition: Partition,
+        now: SimTime,
+    ) {
         let name = name.into();
         self.changes += 1;
 
@@ -283,12 +287,12 @@ impl HostNetwork {
     }
 
     /// Whether the overlay traffic of a host is dropped.
-    pub fn is_data_blocked(&self, host: NodeId) -> bool {
+    pub(crate) fn is_data_blocked(&self, host: NodeId) -> bool {
         self.data_blocked.contains(&host)
     }
 
     /// Whether a closed data path port drops the overlay traffic between two hosts.
-    pub fn blocks_data(&self, a: NodeId, b: NodeId) -> bool {
+    pub(crate) fn blocks_data(&self, a: NodeId, b: NodeId) -> bool {
         a != b && (self.data_blocked.contains(&a) || self.data_blocked.contains(&b))
     }
 
@@ -325,7 +329,7 @@ impl HostNetwork {
     }
 
     /// Changes the ID of a host, keeping its partitions and latencies.
-    pub fn renumber(&mut self, old: NodeId, new: NodeId) {
+    pub(crate) fn renumber(&mut self, old: NodeId, new: NodeId) {
         if self.data_blocked.remove(&old) {
             self.data_blocked.insert(new);
         }

@@ -9,9 +9,9 @@ use crate::base::time::{MILLISECOND, SECOND};
 /// Number of intervals of one second.
 const EQUAL_PAUSES: u32 = 5;
 /// Maximum number of retries.
-pub const SYN_RETRIES: u32 = 10;
+pub(crate) const SYN_RETRIES: u32 = 10;
 /// When the attempt times out.
-pub const SYN_TIMEOUT_NS: u64 = 131 * SECOND;
+pub(crate) const SYN_TIMEOUT_NS: u64 = 131 * SECOND;
 /// How often the interval between SYN packets doubles. A longer one would exceed the timeout.
 const SYN_DOUBLINGS_MAX: u32 = 6;
 
@@ -23,7 +23,7 @@ const RESEND_MAX_NS: u64 = 120 * SECOND;
 const RESEND_DOUBLINGS_MAX: u32 = 10;
 
 /// The interval after a number of retries.
-pub const fn syn_pause_ns(retries: u32) -> u64 {
+pub(crate) const fn syn_pause_ns(retries: u32) -> u64 {
     let doublings = (retries + 1).saturating_sub(EQUAL_PAUSES);
     if doublings > SYN_DOUBLINGS_MAX {
         SECOND << SYN_DOUBLINGS_MAX

@@ -52,7 +52,7 @@ pub struct Log {
 
 impl Log {
     /// A log whose entries up to `index` are covered by a snapshot.
-    pub fn from_snapshot(index: Index, term: Term) -> Self {
+    pub(crate) fn from_snapshot(index: Index, term: Term) -> Self {
         Self {
             snapshot: LogPosition { index, term },
             last_index: index,
@@ -61,12 +61,12 @@ impl Log {
     }
 
     /// The index of the last entry.
-    pub fn last_index(&self) -> Index {
+    pub(crate) fn last_index(&self) -> Index {
         self.last_index
     }
 
     /// The term of the last entry.
-    pub fn last_term(&self) -> Term {
+    pub(crate) fn last_term(&self) -> Term {
         self.term_starts.last().unwrap_or(&self.snapshot).term
     }
 
@@ -95,14 +95,14 @@ impl Log {
     }
 
     /// The index of the last entry with a payload; 0 if there is none.
-    pub fn last_payload_index(&self) -> Index {
+    pub(crate) fn last_payload_index(&self) -> Index {
         self.payloads
             .last_key_value()
             .map_or(0, |(&index, _)| index)
     }
 
     /// The entries with a payload, starting at an index.
-    pub fn payloads_from(&self, from: Index) -> impl Iterator<Item = (Index, Payload)> {
+    pub(crate) fn payloads_from(&self, from: Index) -> impl Iterator<Item = (Index, Payload)> {
         let payloads = self.payloads.range(from..);
         payloads.map(|(&index, &payload)| (index, payload))
     }
@@ -149,7 +149,7 @@ impl Log {
     }
 
     /// Compacts the log: drops the entries up to an index.
-    pub fn compact(&mut self, to: Index) {
+    pub(crate) fn compact(&mut self, to: Index) {
         if to <= self.snapshot.index {
             return;
         }
@@ -173,7 +173,7 @@ impl Log {
     }
 
     /// Whether a log that ends with this entry is at least as up to date as this one.
-    pub fn is_behind_or_equal(&self, last_index: Index, last_term: Term) -> bool {
+    pub(crate) fn is_behind_or_equal(&self, last_index: Index, last_term: Term) -> bool {
         (last_term, last_index) >= (self.last_term(), self.last_index)
     }
 }

@@ -122,17 +122,17 @@ impl Member {
     }
 
     /// The messages to send since the last call.
-    pub fn take_outbox(&mut self) -> Vec<Envelope> {
+    pub(crate) fn take_outbox(&mut self) -> Vec<Envelope> {
         std::mem::take(&mut self.outbox)
     }
 
     /// The applied entries with a payload since the last call.
-    pub fn take_applied(&mut self) -> Vec<(Index, Payload)> {
+    pub(crate) fn take_applied(&mut self) -> Vec<(Index, Payload)> {
         std::mem::take(&mut self.applied)
     }
 
     /// Whether the role or term changed since the last call.
-    pub fn take_reset(&mut self) -> bool {
+    pub(crate) fn take_reset(&mut self) -> bool {
         std::mem::take(&mut self.is_reset)
     }
 
@@ -146,12 +146,12 @@ impl Member {
     }
 
     /// Whether this many members are a majority.
-    pub fn is_majority(&self, count: usize) -> bool {
+    pub(crate) fn is_majority(&self, count: usize) -> bool {
         count > self.voters.len() / 2
     }
 
     /// Whether this member is a leader that has committed an entry of its own term.
-    pub fn is_established(&self) -> bool {
+    pub(crate) fn is_established(&self) -> bool {
         self.role == Role::Leader && self.log.term_at(self.commit) == Some(self.term)
     }
 
@@ -202,12 +202,12 @@ impl Member {
     }
 
     /// Whether this member is a leader that can propose a membership change.
-    pub fn can_change_members(&self) -> bool {
+    pub(crate) fn can_change_members(&self) -> bool {
         self.role == Role::Leader && self.transferee.is_none() && self.pending_change <= self.commit
     }
 
     /// Loses its volatile state, because its process has ended. Log, term and vote are kept.
-    pub fn forget(&mut self) {
+    pub(crate) fn forget(&mut self) {
         self.become_follower(self.term, None);
         self.outbox.clear();
     }
@@ -230,7 +230,7 @@ impl Member {
     }
 
     /// Steps down because it has lost its quorum.
-    pub fn step_down(&mut self) {
+    pub(crate) fn step_down(&mut self) {
         self.become_follower(self.term, None);
     }
 
@@ -316,7 +316,7 @@ impl Member {
     }
 
     /// Sends new entries to a follower on a slow link.
-    pub fn send_new_entries(&mut self, follower: MemberId) {
+    pub(crate) fn send_new_entries(&mut self, follower: MemberId) {
         if let Some(progress) = self.progress.get_mut(&follower) {
             progress.is_in_sync = false;
             self.send_entries(follower);
@@ -324,17 +324,17 @@ impl Member {
     }
 
     /// Whether there are messages to send.
-    pub fn has_messages(&self) -> bool {
+    pub(crate) fn has_messages(&self) -> bool {
         !self.outbox.is_empty()
     }
 
     /// Appends a new entry of the leader, as a follower in sync.
-    pub fn follow_in_sync(&mut self, entry: Entry) {
+    pub(crate) fn follow_in_sync(&mut self, entry: Entry) {
         self.log.append(entry);
     }
 
     /// Notes that a follower in sync has appended the last entry.
-    pub fn note_in_sync(&mut self, follower: MemberId) {
+    pub(crate) fn note_in_sync(&mut self, follower: MemberId) {
         let last_index = self.log.last_index();
         if let Some(progress) = self.progress.get_mut(&follower) {
             progress.match_index = last_index;
@@ -344,7 +344,7 @@ impl Member {
     }
 
     /// Notes that a follower is no longer in sync.
-    pub fn lose_sync(&mut self, follower: MemberId) {
+    pub(crate) fn lose_sync(&mut self, follower: MemberId) {
         if let Some(progress) = self.progress.get_mut(&follower) {
             progress.is_in_sync = false;
             progress.next_index = progress.match_index + 1;
@@ -355,7 +355,7 @@ impl Member {
     }
 
     /// Transfers leadership to another member. False if it is unknown.
-    pub fn transfer_to(&mut self, other: MemberId) -> bool {
+    pub(crate) fn transfer_to(&mut self, other: MemberId) -> bool {
         let Some(progress) = self.progress.get(&other) else {
             return false;
         };

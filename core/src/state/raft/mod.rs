@@ -32,15 +32,15 @@ mod surroundings;
 mod ticks;
 mod view;
 
-pub use elections::Elections;
-pub(crate) use elections::HEARTBEAT_WITHIN_NS;
-pub use group::{Group, ProcessState, RaftEvent, RaftNews, Seat};
-pub use log::{Entry, Log, Payload};
-pub use member::{Member, Progress, Role};
-pub use message::{Envelope, RaftMessage};
+pub(crate) use elections::{Elections, HEARTBEAT_WITHIN_NS};
+pub use group::{Group, ProcessState};
+pub(crate) use group::{RaftEvent, RaftNews, Seat};
+pub use log::Payload;
+pub use member::{Member, Role};
+pub(crate) use message::RaftMessage;
 pub use surroundings::Surroundings;
-pub use ticks::{TICK_NS, Ticks};
-pub use view::{Reachability, Standing};
+pub use ticks::TICK_NS;
+pub(crate) use view::Reachability;
 
 use std::fmt;
 
@@ -61,10 +61,10 @@ impl fmt::Display for MemberId {
 
 /// The minimum election timeout, and the interval of a leader's quorum check, in ticks
 /// (`ElectionTick`).
-pub const ELECTION_TICKS: u64 = 10;
+pub(crate) const ELECTION_TICKS: u64 = 10;
 /// A member without a leader for more ticks than this refuses requests at once
 /// (`lostQuorumTimeout`).
-pub const LOST_QUORUM_TICKS: u64 = 10;
+pub(crate) const LOST_QUORUM_TICKS: u64 = 10;
 
 /// When members take snapshots, from the settings of the swarm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

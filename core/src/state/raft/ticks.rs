@@ -7,13 +7,13 @@ pub const TICK_NS: u64 = SECOND;
 
 /// A process ticks once a second, at its own phase.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Ticks {
+pub(crate) struct Ticks {
     phase_ns: u64,
 }
 
 impl Ticks {
     /// Ticks at a phase.
-    pub fn new(phase_ns: u64) -> Self {
+    pub(crate) fn new(phase_ns: u64) -> Self {
         Self {
             phase_ns: phase_ns % TICK_NS,
         }
@@ -25,7 +25,7 @@ impl Ticks {
 
     /// The ticks after the process was suspended for a while.
     #[must_use]
-    pub fn paused_for(self, pause_ns: u64) -> Self {
+    pub(crate) fn paused_for(self, pause_ns: u64) -> Self {
         Self::new(self.phase_ns + pause_ns % TICK_NS)
     }
 
@@ -35,12 +35,12 @@ impl Ticks {
     }
 
     /// The number of ticks after one moment, up to and including another.
-    pub fn count(self, after: SimTime, until: SimTime) -> u64 {
+    pub(crate) fn count(self, after: SimTime, until: SimTime) -> u64 {
         self.number_at(until).saturating_sub(self.number_at(after))
     }
 
     /// The `n`th tick after a moment, starting at 1.
-    pub fn nth_after(self, moment: SimTime, n: u64) -> SimTime {
+    pub(crate) fn nth_after(self, moment: SimTime, n: u64) -> SimTime {
         let number = self.number_at(moment).saturating_add(n);
         SimTime(
             number
@@ -51,7 +51,7 @@ impl Ticks {
     }
 
     /// The last tick at or before a moment; time zero if there was none.
-    pub fn last_at(self, moment: SimTime) -> SimTime {
+    pub(crate) fn last_at(self, moment: SimTime) -> SimTime {
         self.nth_after(moment, 0)
     }
 }

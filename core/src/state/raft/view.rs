@@ -105,7 +105,7 @@ impl Group {
     }
 
     /// The node of the member that the manager on a node takes for the leader.
-    pub fn leader_known_at(&self, host: NodeId) -> Option<NodeId> {
+    pub(crate) fn leader_known_at(&self, host: NodeId) -> Option<NodeId> {
         let leader = self.seat_of(self.member_on(host)?)?.member.leader?;
         Some(self.seat_of(leader)?.host)
     }
@@ -117,7 +117,7 @@ impl Group {
 
     /// The numbers of reachable and unreachable members that the manager on a node gets from its
     /// leader. None if no leader answers (moby `daemon/cluster/cluster.go` managerStats).
-    pub fn member_counts(&self, host: NodeId, now: SimTime) -> Option<(u64, u64)> {
+    pub(crate) fn member_counts(&self, host: NodeId, now: SimTime) -> Option<(u64, u64)> {
         let asker = self.member_on(host)?;
         let leader = self.seat_of(asker)?.member.leader?;
         let member = &self.seat_of(leader)?.member;
@@ -132,7 +132,7 @@ impl Group {
     }
 
     /// Whether a member has been without a leader for so long that it refuses requests at once.
-    pub fn has_lost_quorum(&self, id: MemberId, now: SimTime) -> bool {
+    pub(crate) fn has_lost_quorum(&self, id: MemberId, now: SimTime) -> bool {
         self.seat_of(id).is_none() || self.quorum_lost_at(id).is_some_and(|at| at <= now)
     }
 

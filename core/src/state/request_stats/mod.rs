@@ -3,8 +3,9 @@
 mod cause;
 mod histogram;
 
-pub use cause::{Cause, UpstreamFault};
-pub use histogram::Histogram;
+pub use cause::Cause;
+pub(crate) use cause::UpstreamFault;
+pub(crate) use histogram::Histogram;
 
 use serde::Serialize;
 
@@ -13,7 +14,7 @@ use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::{SECOND, SimTime};
 
 /// The length of an interval for which requests are summed up.
-pub const INTERVAL_NS: u64 = SECOND;
+pub(crate) const INTERVAL_NS: u64 = SECOND;
 
 /// The result of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -204,7 +205,7 @@ impl Sums {
     }
 
     /// The number of requests answered on a node.
-    pub fn answered_on(&self, node: NodeId) -> u64 {
+    pub(crate) fn answered_on(&self, node: NodeId) -> u64 {
         let tasks = self.tasks.values().filter(|(on, _)| *on == node);
         tasks.map(|(_, count)| count).sum()
     }

@@ -77,7 +77,7 @@ impl<T> Delta<T> {
 impl Change {
     /// The ID of the written object.
     #[inline]
-    pub fn object_id(&self) -> ObjectId {
+    pub(crate) fn object_id(&self) -> ObjectId {
         match self {
             Self::Cluster(_) => ObjectId::Cluster,
             Self::Node(delta) => delta.object().id.into(),

@@ -21,7 +21,7 @@ pub(super) struct JobTasks {
 
 /// The completed tasks of one iteration.
 #[derive(Clone, Debug, Default)]
-pub struct CompletedTasks {
+pub(crate) struct CompletedTasks {
     tasks: BTreeSet<(u64, TaskId)>,
     /// All slots below this one have a completed task.
     first_open: u64,
@@ -137,18 +137,18 @@ impl CompletedTasks {
     }
 
     /// The number of completed tasks.
-    pub fn count(&self) -> u64 {
+    pub(crate) fn count(&self) -> u64 {
         self.tasks.len() as u64
     }
 
     /// Whether a slot has a completed task.
-    pub fn has(&self, slot: u64) -> bool {
+    pub(crate) fn has(&self, slot: u64) -> bool {
         let of_slot = (slot, TaskId(0))..=(slot, TaskId(u32::MAX));
         self.tasks.range(of_slot).next().is_some()
     }
 
     /// The first slot without a completed task.
-    pub fn first_open(&self) -> u64 {
+    pub(crate) fn first_open(&self) -> u64 {
         self.first_open
     }
 }

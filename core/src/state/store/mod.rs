@@ -18,9 +18,11 @@ mod transaction;
 
 use std::sync::Arc;
 
-pub use change::{Change, Commit, Delta};
-pub use job_tasks::CompletedTasks;
-pub use transaction::{CHANGES_PER_TRANSACTION_MAX, Transaction, WriteBatch};
+pub(crate) use change::Commit;
+pub use change::{Change, Delta};
+pub(crate) use job_tasks::CompletedTasks;
+pub use transaction::Transaction;
+pub(crate) use transaction::WriteBatch;
 
 use crate::base::collections::{
     BTreeSet, CopyOnWrite, FlatMap, FlatSet, Outlined, SortedList, StableSort as _, VecDeque,
@@ -76,7 +78,7 @@ struct ServiceTasks {
 
 /// A version stamp: what was read from the store is still valid while its stamp is unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Stamp(u64);
+pub(crate) struct Stamp(u64);
 
 macro_rules! readers {
     ($($one:ident, $many:ident: $object:ty, $id:ty;)*) => {
@@ -128,12 +130,12 @@ impl Store {
     }
 
     /// Whether a service has this name, ignoring case.
-    pub fn has_service_named(&self, name: &str) -> bool {
+    pub(crate) fn has_service_named(&self, name: &str) -> bool {
         self.service_names.contains(&name.to_ascii_lowercase())
     }
 
     /// The services that publish a port, with any protocol and mode, in order of creation.
-    pub fn services_by_port(&self, port: u32) -> impl Iterator<Item = &Arc<Service>> {
+    pub(crate) fn services_by_port(&self, port: u32) -> impl Iterator<Item = &Arc<Service>> {
         let keys = (port, ServiceId(0))..=(port, ServiceId(u32::MAX));
         self.services_by_port
             .range(keys)
@@ -141,7 +143,7 @@ impl Store {
     }
 
     /// The ingress network. There is at most one, usually the first network.
-    pub fn ingress_network(&self) -> Option<&Arc<Network>> {
+    pub(crate) fn ingress_network(&self) -> Option<&Arc<Network>> {
         self.networks().find(|network| network.spec.ingress)
     }
 
@@ -151,7 +153,7 @@ impl Store {
     }
 
     /// The networks with this name, ignoring case.
-    pub fn networks_by_name(&self, name: &str) -> impl Iterator<Item = &Arc<Network>> {
+    pub(crate) fn networks_by_name(&self, name: &str) -> impl Iterator<Item = &Arc<Network>> {
         let wanted = name.to_ascii_lowercase();
         self.networks_by_name
             .range((wanted.clone(), NetworkId(0))..)
@@ -160,12 +162,12 @@ impl Store {
     }
 
     /// Changes when a service is created, renamed or deleted.
-    pub fn names_stamp(&self) -> Stamp {
+    pub(crate) fn names_stamp(&self) -> Stamp {
         Stamp(self.names_changed_at)
     }
 
     /// Changes with every write to a task of the service.
-    pub fn tasks_stamp(&self, service: ServiceId) -> Stamp {
+    pub(crate) fn tasks_stamp(&self, service: ServiceId) -> Stamp {
         let tasks = self.tasks_by_service.get(service.index());
         Stamp(tasks.map_or(0, |tasks| tasks.changed_at))
     }
@@ -228,7 +230,7 @@ impl Store {
     }
 
     /// The tasks of a job that should run or have to be replaced, by slot, then by age.
-    pub fn open_tasks_of_job(&self, id: ServiceId) -> impl Iterator<Item = &Arc<Task>> {
+    pub(crate) fn open_tasks_of_job(&self, id: ServiceId) -> impl Iterator<Item = &Arc<Task>> {
         self.job_tasks(id)
             .into_iter()
             .flat_map(|tasks| &tasks.open)
@@ -236,7 +238,7 @@ impl Store {
     }
 
     /// The completed tasks of one iteration of a job, if there are any.
-    pub fn done_tasks_of_job(
+    pub(crate) fn done_tasks_of_job(
         &self,
         id: ServiceId,
         iteration: JobIteration,
@@ -246,7 +248,11 @@ impl Store {
 
     /// The tasks of a global job except those that were replaced in this execution, by slot and
     /// then by age.
-    pub fn tasks_of_global_job(&self, id: ServiceId, iteration: JobIteration) -> Vec<&Arc<Task>> {
+    pub(crate) fn tasks_of_global_job(
+        &self,
+        id: ServiceId,
+        iteration: JobIteration,
+    ) -> Vec<&Arc<Task>> {
         let mut tasks: Vec<&Arc<Task>> = self
             .job_tasks(id)
             .into_iter()
@@ -274,7 +280,7 @@ impl Store {
     }
 
     /// Whether a slot has more than `count` tasks.
-    pub fn slot_exceeds(&self, id: ServiceId, slot: SlotKey, count: usize) -> bool {
+    pub(crate) fn slot_exceeds(&self, id: ServiceId, slot: SlotKey, count: usize) -> bool {
         // A service that has only grown needs no search.
         let tasks = self.tasks_by_service.get(id.index());
         tasks.is_some_and(|tasks| tasks.refill_count >= count as u64)

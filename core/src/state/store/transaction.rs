@@ -13,7 +13,7 @@ use crate::state::model::{
 
 /// Maximum number of changes in a transaction of a batch (`manager/state/store/memory.go`
 /// MaxChangesPerTransaction).
-pub const CHANGES_PER_TRANSACTION_MAX: usize = 200;
+pub(crate) const CHANGES_PER_TRANSACTION_MAX: usize = 200;
 
 /// A transaction in progress. Its reads include its own writes.
 #[derive(Debug)]

@@ -21,7 +21,7 @@ use crate::run::simulation::{Budget, RunOptions};
 use crate::state::chance::Ties;
 
 /// The maximum number of runs in a batch.
-pub const RUN_COUNT_MAX: usize = 100_000_000;
+pub(crate) const RUN_COUNT_MAX: usize = 100_000_000;
 
 /// The first version of swarmlab that wrote run records. Its records have no `job` key, so a job ID
 /// is defined as the batch ID that this version would compute.

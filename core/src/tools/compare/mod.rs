@@ -16,11 +16,11 @@ mod view;
 
 use serde::Serialize;
 
-pub use changes::{ScenarioChange, Sign};
-pub use reason::{Decision, PlacementDifference};
-pub use results::Difference;
+pub(crate) use changes::ScenarioChange;
+pub(crate) use reason::PlacementDifference;
+pub(crate) use results::Difference;
 pub use text::render;
-pub use view::{ComparisonView, PartLine};
+pub use view::ComparisonView;
 
 use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
@@ -41,7 +41,7 @@ use crate::tools::variants::{
 use alignment::Alignment;
 
 /// The version of the JSON format of a comparison.
-pub const SCHEMA_VERSION: u32 = 1;
+pub(crate) const SCHEMA_VERSION: u32 = 1;
 /// The number of events that one run simulates before it is the other's turn.
 const EVENTS_PER_TURN: u64 = 1024;
 
@@ -115,7 +115,7 @@ pub struct Comparison {
 }
 
 /// Events of each run, as lines of the timeline.
-pub type Parting = Both<Vec<TimelineEntry>>;
+pub(crate) type Parting = Both<Vec<TimelineEntry>>;
 
 impl Comparison {
     /// Whether no difference was found in the events, placements or results of the two runs.

@@ -38,7 +38,7 @@ impl Exercise {
     }
 
     /// Returns the scenario mutably, for example to add files or to change the seed.
-    pub fn source_mut(&mut self) -> &mut ParsedScenario {
+    pub(crate) fn source_mut(&mut self) -> &mut ParsedScenario {
         Arc::make_mut(&mut self.scenario)
     }
 

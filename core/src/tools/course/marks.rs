@@ -113,8 +113,9 @@ impl From<Mark> for MarkedSession {
 }
 
 impl MarkedSession {
-    /// Grades a session as [`mark_by_revision`] does, and adds details such as the number of hints
-    /// used.
+    /// Grades a session. The goals come from the teacher's lesson for which it was made, never from
+    /// the session. `lessons` can have several revisions of one lesson. A session that exceeds the
+    /// budget, usually [`Budget::LESSON`], is not graded.
     pub fn of(
         name: &str,
         session: &str,
@@ -172,19 +173,6 @@ fn not_simulated(run: &Simulation) -> Vec<String> {
         .take(NOT_SIMULATED_MAX)
         .map(|problem| problem.to_string())
         .collect()
-}
-
-/// Grades a session. The goals come from the teacher's lesson for which it was made, never from the
-/// session. `lessons` can have several revisions of one lesson. A session that exceeds the budget,
-/// usually [`Budget::LESSON`], is not graded.
-pub fn mark_by_revision(
-    name: &str,
-    session: &str,
-    lessons: &[Exercise],
-    language: &str,
-    budget: Budget,
-) -> Mark {
-    mark_with_observer(name, session, lessons, language, budget, &mut |_| {}).mark
 }
 
 /// Grades the YAML of a saved session against the one of `lessons` that it was made for. A session

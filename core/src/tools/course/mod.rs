@@ -12,14 +12,14 @@
 //! `account` write feedback with the helpers in `words`. `law` and `spoilers` generate answers.
 
 mod account;
-pub mod author;
+pub(crate) mod author;
 mod diagnosis;
 mod difference;
 mod exercise;
 mod inventory;
 mod judge;
 mod law;
-pub mod marks;
+pub(crate) mod marks;
 pub(crate) mod proof;
 mod properties;
 mod ruling;
@@ -31,11 +31,12 @@ use std::fmt;
 
 use serde::Serialize;
 
-pub use account::AccountEntry;
+pub(crate) use account::AccountEntry;
 pub use exercise::Exercise;
 pub use inventory::GoalSubject;
 pub use proof::{LANGUAGES, LessonReport};
-pub use view::{GoalView, LessonView, Prediction, WantedTasks};
+pub use view::LessonView;
+pub(crate) use view::{GoalView, Prediction};
 
 use crate::base::diagnostic::Diagnostics;
 use crate::run::console::Console;

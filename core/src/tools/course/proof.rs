@@ -7,7 +7,6 @@ use crate::run::console::Console;
 use crate::run::report::outcome::Outcome;
 use crate::run::scenario::{Lesson, ParsedScenario, Question, Translated};
 use crate::run::simulation::{Budget, ExpectationOutcome, RunOptions};
-use crate::state::chance::Ties;
 use crate::state::engine::{Behaviour, WellKnownImage};
 
 /// The languages in which every built-in lesson has its texts.

@@ -29,23 +29,17 @@ mod story;
 mod tags;
 mod untried;
 
-pub use editor::{ExperimentEdit, ExperimentView, VariantView};
+pub use editor::{ExperimentEdit, ExperimentView};
 pub use numbers::VariantNumber;
 pub use playback::ExperimentPlayback;
 
 pub use crate::run::report::rules::{StatedRule, SwarmRule};
-pub use crate::run::report::timetable::{
-    Timetable, TimetableCell, TimetableContainer, TimetableCount, TimetableRow, TimetableRowKind,
-};
-pub use crate::run::scenario::MeasuredTopic;
-pub use crate::run::scenario::{ExperimentNote, ExperimentTexts};
-pub use crate::run::view::playback::{CommentText, PlaybackStop, StopComment, StopEvent};
+pub use crate::run::report::timetable::{Timetable, TimetableCell, TimetableRow, TimetableRowKind};
+pub use crate::run::scenario::{ExperimentTexts, MeasuredTopic};
+pub use crate::run::view::playback::{CommentText, PlaybackStop};
 pub use crate::tools::variants::{
-    BoardAnswer, BoardFact, BoardHeadline, BoardRun, ExperimentBoard,
-};
-pub use crate::tools::variants::{
-    CellOutcome, ExperimentResult, FactTopic, OutcomeCell, OutcomeFact, OutcomeGap, OutcomeRow,
-    RunOutcome, RunPeriod, ShownRun, VariantOutcome,
+    CellOutcome, ExperimentBoard, ExperimentResult, FactTopic, OutcomeCell, OutcomeFact,
+    OutcomeGap, OutcomeRow, RunOutcome, ShownRun, VariantOutcome,
 };
 
 use self::columns::ExperimentColumn;

@@ -24,7 +24,7 @@ mod task;
 mod tests;
 mod view;
 
-pub use additions::{EarlierImport, MergedImport};
+pub use additions::EarlierImport;
 pub use summary::{ImportSummary, may_hold_secrets, shows_credentials};
 pub use view::ImportView;
 

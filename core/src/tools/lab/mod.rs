@@ -44,7 +44,7 @@ pub use crate::run::report::verdict::{Assumption, Verdict};
 pub use crate::run::scenario::{
     ClusterBuilder, NodeBuilder, Operation, OperationKind, ParsedScenario, node,
 };
-pub use crate::run::simulation::Budget;
+pub(crate) use crate::run::simulation::Budget;
 pub use crate::state::chance::{Choice, ChoiceKind, ChoiceValue};
 pub use crate::state::model::{
     Availability, FailureAction, Labels, NodeRole, NodeState, RestartCondition, TaskState,
@@ -64,7 +64,6 @@ use crate::run::report::outcome_document::{self, Story};
 use crate::run::report::traffic;
 use crate::run::scenario::{Action, NodeSetup, Step, When};
 use crate::run::simulation;
-use crate::run::simulation::RunOptions;
 use crate::shell::Line;
 use crate::tools::batch::BatchInput;
 use crate::tools::explore::check::Check;

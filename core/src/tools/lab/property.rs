@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use super::session::nanoseconds;
 use crate::base::diagnostic::Span;
-use crate::base::yaml::ScalarPlace;
 use crate::run::scenario::{
     Claim, Count, Expectation, NodeClaim, NodeLimits, Percent, PlacementClaim, ReservedShares,
     Selector, ServiceClaim, TaskTotals, Translated, When,
@@ -213,7 +212,6 @@ impl Property {
             translations: Translated::default(),
             goal: Translated::default(),
             span: Span::default(),
-            place: ScalarPlace::default(),
         }
     }
 }

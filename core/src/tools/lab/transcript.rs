@@ -3,7 +3,6 @@
 use super::{Error, Lab, Operation, Session};
 use crate::base::units::{Bytes, Cpus};
 use crate::run::scenario::NodeSetup;
-use crate::state::chance::Ties;
 use crate::state::model::Availability;
 
 impl Lab {

@@ -40,7 +40,7 @@ use crate::tools::rehearse::{self, ConvergenceRule, SettledCluster, proxy_wait_n
 use clients::MaintenanceClients;
 
 /// The version of the JSON format of [`Maintenance`].
-pub const SCHEMA_VERSION: u32 = 1;
+pub(crate) const SCHEMA_VERSION: u32 = 1;
 /// An estimate of how long the maintenance of a node takes apart from its reboot.
 const TURN_OVERHEAD_NS: u64 = MINUTE;
 
@@ -171,7 +171,7 @@ pub struct Managers {
 
 impl NodeMaintenance {
     /// Returns whether the managers lose their quorum while this node is down.
-    pub fn loses_quorum(&self) -> bool {
+    pub(crate) fn loses_quorum(&self) -> bool {
         self.managers
             .is_some_and(|managers| managers.reachable < managers.quorum)
     }

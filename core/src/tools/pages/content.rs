@@ -33,7 +33,6 @@ pub struct PageNode {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
-#[expect(missing_docs, reason = "the names of HTML")]
 pub enum PageTag {
     /// Plain text.
     Text,

@@ -46,17 +46,19 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-pub use choices::{PlaceholderChoice, PlaceholderKind};
-pub use content::{PageNode, PageTag};
-pub use context::{CommandContext, PageShell};
+pub(crate) use choices::PlaceholderChoice;
+pub use choices::PlaceholderKind;
+pub(crate) use content::PageNode;
+pub(crate) use context::{CommandContext, PageShell};
 pub use fallback::PlayedPage;
-pub use files::{CarriedFile, PageFile};
-pub use marks::PagePane;
-pub use placeholders::{CommandPiece, PlaceholderTarget};
-pub use places::PagePlace;
+pub(crate) use files::{CarriedFile, PageFile};
+pub(crate) use marks::PagePane;
+pub(crate) use placeholders::{CommandPiece, PlaceholderTarget};
+pub(crate) use places::PagePlace;
 pub use repairs::{PageRepair, PageRepairKind};
-pub use result::{BlockFailure, BlockRun, TypedCommand, has_failed};
-pub use step::PageStep;
+pub(crate) use result::TypedCommand;
+pub use result::{BlockFailure, BlockRun, has_failed};
+pub(crate) use step::PageStep;
 
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 use crate::base::diagnostic::nearest;

@@ -6,28 +6,11 @@ use std::cmp::Reverse;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::docker::compose::{self, Purpose};
 use crate::node::proxy::needs_manager;
-use crate::run::scenario::{NodeSetup, ParsedScenario};
+use crate::run::scenario::NodeSetup;
 use crate::shell::HostShells;
 use crate::state::constraint::{Constraint, Operator, strip_prefix_fold};
 use crate::state::model::{NodeRole, ServiceMode, ServiceSpec};
 use crate::swarm::local_data::may_have_local_data;
-
-/// Gives the nodes of a generated cluster the hostnames, labels and platforms that the stack files'
-/// constraints require. Returns a description of each assigned value, or an empty list if the files
-/// cannot be read.
-///
-/// A label that pins a service goes to one node. The values of any other label are assigned
-/// round-robin, workers first.
-pub fn assume_nodes(
-    scenario: &mut ParsedScenario,
-    client: &HostShells,
-    files: &[String],
-) -> Vec<String> {
-    let specs = specs_of(client, "", files);
-    RequiredNodeAttributes::of(&specs)
-        .assign_to(&mut scenario.nodes)
-        .assumed
-}
 
 /// Returns the specs of the services in stack files, leaving out those that cannot be converted.
 pub(crate) fn specs_of(client: &HostShells, stack: &str, files: &[String]) -> Vec<ServiceSpec> {

@@ -13,7 +13,7 @@ const PREDEFINED_NETWORKS: [&str; 6] = ["bridge", "default", "host", "ingress", 
 /// Adds the missing external networks, secrets and configs of stack files to a generated cluster.
 /// Returns their names, or an empty list if the files cannot be read. Skips the networks in
 /// `created`, which an earlier stack creates.
-pub fn assume_external(
+pub(crate) fn assume_external(
     scenario: &mut ParsedScenario,
     client: &HostShells,
     files: &[String],
@@ -24,7 +24,7 @@ pub fn assume_external(
 
 /// Like [`assume_external`], for an imported cluster. Adds only the kinds of objects that the
 /// import could not read.
-pub fn assume_unread(
+pub(crate) fn assume_unread(
     scenario: &mut ParsedScenario,
     client: &HostShells,
     files: &[String],

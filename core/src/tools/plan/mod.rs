@@ -33,21 +33,20 @@ mod variables;
 
 use serde::Serialize;
 
-pub use super::rehearse::{Risk, RiskKind, SettledCluster, Unplaced};
-pub use assume_nodes::assume_nodes;
+pub(crate) use super::rehearse::{Risk, Unplaced};
+pub use super::rehearse::{RiskKind, SettledCluster};
 pub(crate) use assume_nodes::{RequiredNodeAttributes, specs_of};
-pub use changes::{ChangeKind, Field, ObjectChange};
+pub(crate) use changes::{ChangeKind, Field, ObjectChange};
 pub(crate) use document::{change_items, folded_parts};
 pub use document::{document, render};
-pub use external::{assume_external, assume_unread};
-pub use losses::Loss;
+pub(crate) use external::{assume_external, assume_unread};
+pub(crate) use losses::Loss;
 pub(crate) use names::valid_name;
 pub(crate) use play::plan_in_turn;
 pub(crate) use rehearsal::rehearsal_of;
 
 pub use session::{likely_stack, plan_in_session};
-pub(crate) use variables::export_line;
-pub use variables::{override_variables, share_variables};
+pub(crate) use variables::{export_line, override_variables, share_variables};
 
 use crate::base::collections::FlatMap;
 use crate::base::escape::flag_field;
@@ -65,10 +64,10 @@ use crate::state::message::Message;
 use crate::tools::rehearse::{belongs, unplaced};
 
 /// How long the cluster is simulated after the deployment.
-pub const WATCH_NS: u64 = 15 * MINUTE;
+pub(crate) const WATCH_NS: u64 = 15 * MINUTE;
 
 /// The version of the JSON format of [`DeploymentPlan`].
-pub const SCHEMA_VERSION: u32 = 1;
+pub(crate) const SCHEMA_VERSION: u32 = 1;
 
 /// The deployment to plan.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -8,7 +8,7 @@ const NAMELESS: &str = "stack";
 impl Deployment {
     /// Returns one deployment per file, with the stack named after the file. Files with equal
     /// names, such as several `docker-compose.yml`, are named after their folders.
-    pub fn of_files(paths: &[String]) -> Vec<Self> {
+    pub(crate) fn of_files(paths: &[String]) -> Vec<Self> {
         let mut deployments: Vec<Self> = Vec::new();
         for path in paths {
             if deployments.iter().any(|it| it.files[0] == *path) {

@@ -11,7 +11,7 @@ use crate::shell::{HostShells, quoted};
 /// Adds the variables of `caller` to a scenario. Skips variables that the scenario's own steps and
 /// files mention, because they would change the cluster that these steps build. Call this before
 /// the planned files are added.
-pub fn share_variables(cluster: &mut ParsedScenario, caller: &HostShells) {
+pub(crate) fn share_variables(cluster: &mut ParsedScenario, caller: &HostShells) {
     let mut mentioned = used_by_steps(cluster);
     let in_files = cluster.files.values().flat_map(|text| in_script(text));
     mentioned.extend(in_files.map(str::to_owned));
@@ -50,7 +50,7 @@ pub(crate) fn export_line(
 /// Gives the variables that the stack files use the values of `caller`, where the simulated shell
 /// has different ones. The new values come from an added `export` step, so the scenario's earlier
 /// steps keep theirs.
-pub fn override_variables(
+pub(crate) fn override_variables(
     simulation: &mut Simulation,
     cluster: &mut ParsedScenario,
     deployment: &Deployment,

@@ -126,35 +126,6 @@ impl StackReview<'_> {
         );
     }
 
-    /// Tests remedies for the worst findings that occur without any failure, by deploying the
-    /// stacks again with each change. Adds the results to `verdict`.
-    pub fn test_deployment(
-        &self,
-        verdict: &mut Verdict,
-        scenario: &ParsedScenario,
-        options: &RunOptions,
-    ) {
-        let mut deploy_with = |change: &RemedyChange| {
-            let changed = self.with_changes(scenario, &[change])?;
-            let review = self.project.review(&changed, options).ok()?;
-            Some((review.baseline_verdict(&changed), review.simulation))
-        };
-        let mut baseline = self.baseline_verdict(scenario);
-        let swarm = self.simulation.swarm();
-        self.test_remedies(&mut baseline, scenario, swarm, &mut deploy_with);
-
-        for finding in &baseline.findings {
-            let Some(review) = &finding.review else {
-                continue;
-            };
-            verdict.note_trial(
-                &|it| it.kind_and_subject() == finding.kind_and_subject(),
-                review.change.as_ref(),
-                &review.rejected,
-            );
-        }
-    }
-
     /// Tests remedies for the worst findings of [`super::StackProject::size`], and adds the results
     /// to `sizing`.
     pub fn test_size(&self, sizing: &mut Sizing, cluster: &ResizableCluster, lose: &Lose) {

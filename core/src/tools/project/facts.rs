@@ -106,7 +106,7 @@ impl ProjectFacts {
     }
 
     /// Returns the numbers of managers and workers, if they are stated.
-    pub fn node_counts(&self) -> Option<(u32, u32)> {
+    pub(crate) fn node_counts(&self) -> Option<(u32, u32)> {
         self.nodes.as_ref().map(MachinesFile::counts)
     }
 

@@ -28,7 +28,8 @@ pub(crate) use domains::{
 pub(crate) use loss::{Majority, NodeLossOutcome, lose};
 pub(crate) use operator::{ConvergenceRule, NodeTurn, PATIENCE_NS, SwarmOperator, next_second};
 pub(crate) use purpose::{further_replica, is_one_off, is_routed, may_be_one_off, may_run_twice};
-pub use risk::{Risk, RiskKind};
+pub(crate) use risk::Risk;
+pub use risk::RiskKind;
 pub(crate) use routes::{
     UnservedRoute, dead_route_findings, dead_routes, is_self_contained, running_traefiks, unserved,
 };
@@ -38,8 +39,7 @@ pub(crate) use spec_risks::{depends_on, is_possible_for, possible_nodes, replica
 pub(crate) use specs::{
     dropped_ports, ends_with_engine, late_check_ns, may_lack_manager, spec_findings,
 };
-pub use unplaced::Unplaced;
-pub(crate) use unplaced::{newly_unplaced, remedies, unplaced};
+pub(crate) use unplaced::{Unplaced, newly_unplaced, remedies, unplaced};
 
 use crate::base::collections::FlatSet;
 use crate::base::ids::ServiceId;

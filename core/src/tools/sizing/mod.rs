@@ -34,9 +34,9 @@ use search::SizeSearch;
 use trial::PinnedServices;
 
 /// The version of the JSON format of [`Sizing`].
-pub const SCHEMA_VERSION: u32 = 1;
+pub(crate) const SCHEMA_VERSION: u32 = 1;
 /// The maximum number of workers that the search for a sufficient size adds to a cluster.
-pub const ADDED_MAX: usize = 256;
+pub(crate) const ADDED_MAX: usize = 256;
 
 /// The failure that a cluster must survive.
 #[derive(Clone, Debug, PartialEq, Eq)]

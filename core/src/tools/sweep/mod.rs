@@ -16,14 +16,13 @@ mod variation;
 mod verdict;
 
 pub use batch::{SweepBatch, SweepPlayer, SweepRecord};
-pub use run::{Played, Run};
-pub use summary::{Mistake, Summary, mistakes};
+pub use summary::{Summary, mistakes};
 pub use variation::Variation;
 
 use crate::run::scenario::Setting;
 
 /// The maximum number of runs.
-pub const RUN_COUNT_MAX: u64 = super::batch::RUN_COUNT_MAX as u64;
+pub(crate) const RUN_COUNT_MAX: u64 = super::batch::RUN_COUNT_MAX as u64;
 
 /// The parameters and the number of runs for each combination of values.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -148,7 +148,7 @@ fn numbers_below_zero_are_refused() {
     batch.commit();
     let service = context.store.service(service).cloned().expect("it exists");
     let mut restart = RestartSupervisor::default();
-    let refused = reconcile(context, &mut restart, &service, 10, 20).expect_err("a refusal");
+    let refused = reconcile(context, &mut restart, &service, 10, 20, 0).expect_err("a refusal");
     assert_eq!(refused, Underflow(u64::MAX - 19));
     assert!(refused.to_string().contains("underflow"));
     assert_eq!(jobs.tasks(|_| true).len(), 30);

@@ -531,7 +531,6 @@ export const ko: Wording<OwnCode> = {
     `멈추는 데 ${duration(grace_ns)}까지 걸릴 수 있지만 SwarmKit은 늦어도 1분 뒤에 다음 태스크를 시작합니다. 둘이 동시에 실행될 수 있습니다`,
   "risk.attempts_never_reached": ({ attempts, window_ns, delay_ns }) =>
     `실패한 태스크가 끝없이 재시작됩니다. 재시작 지연이 ${duration(delay_ns)}이면 ${duration(window_ns)} 안에 ${attempts}번이라는 한도에 닿지 않습니다`,
-  "risk.data_left_behind": ({ what }) => what,
   "risk.volume_replaced": ({ volume, target }) =>
     `데이터 없이 시작합니다. 볼륨 ${volume}이(가) 더 이상 ${target}에 마운트되지 않습니다`,
   "risk.volume_empty": (it) => `${it.new}에서 빈 볼륨 ${it.volume}을(를) 씁니다. 데이터는 ${it.old}에 있습니다`,
@@ -632,18 +631,11 @@ export const ko: Wording<OwnCode> = {
   "placement.free_port": ({ port, node }) => `${node}에서 포트 ${port} 비우기`,
   "placement.raise_limit": ({ limit }) => `노드당 최대 레플리카를 ${limit}개로 올리기`,
   "placement.changes": ({ first, others }) => `${say(first)}, 그리고 ${say(others)}`,
-  "placement.best": () => "조건에 맞는 노드 중 가장 좋은 노드입니다",
-  "placement.became_better": () => "앞의 태스크를 배치한 뒤 이 노드가 더 좋은 노드가 되었습니다",
-  "placement.still_best": () => "앞의 태스크를 받은 노드가 여전히 다음 노드보다 나쁘지 않습니다",
-  "placement.in_turn": () => "모든 후보가 제 몫을 받아서 이제 차례로 받습니다",
-  "placement.others_are_full": () => "앞 순위의 노드에는 자리가 없습니다",
-  "placement.belongs_here": () => "원래 이 노드의 태스크이고, 노드가 받을 수 있습니다",
   "placement.no_node": ({ error }) => error,
   "placement.belongs_to": ({ node }) => `원래 ${node}의 태스크입니다`,
   "placement.can_take": () => "이 노드가 받을 수 있습니다",
   "placement.no_such_node": ({ node }) => `스웜에 ${josa(node, "이/가")} 없습니다`,
   "placement.cannot_take": ({ node, reason }) => `${josa(node, "은/는")} 받을 수 없습니다: ${say(reason)}`,
-  "placement.other_branch": ({ node }) => `${josa(node, "은/는")} 이미 제 몫을 받은 다른 분기에 있습니다`,
   "placement.fewer_failures": ({ count, node, other_count }) =>
     `이 서비스의 최근 실패가 ${count}번으로 ${node}의 ${other_count}번보다 적습니다`,
   "placement.fewer_service_tasks": ({ count, node, other_count }) =>
@@ -1072,12 +1064,10 @@ export const ko: Wording<OwnCode> = {
   "compare.expected": () => "기대",
   "compare.notice": () => "알림",
   "compare.finding": () => "발견 사항",
-  "compare.waits": () => "대기",
   "compare.fails": ({ seen }) => `✗ ${say(seen)}`,
   "compare.value": ({ value }) => value,
   "compare.duration": ({ duration_ns }) => duration(duration_ns),
   "compare.count_of": ({ count, all }) => `${all} 중 ${count}`,
-  "compare.never": () => "없음",
   "compare.not_ended": () => "끝나지 않음",
   "compare.not_judged": () => "판정 안 됨",
 

@@ -17,7 +17,6 @@ pub struct Inspect {
 
 /// A kind of object that can be inspected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the variants are the kinds")]
 pub enum ObjectType {
     Container,
     Image,

@@ -7,11 +7,10 @@ mod inspect;
 mod ps;
 mod run;
 
-pub use exec::{ContainerCopy, ContainerExec};
-pub use inspect::{Inspect, ObjectType};
-pub use ps::ContainerPs;
-pub(crate) use run::is_missing_program;
-pub use run::{ContainerCreate, Pull, with_help};
+pub(crate) use exec::{ContainerCopy, ContainerExec};
+pub(crate) use inspect::{Inspect, ObjectType};
+pub(crate) use ps::ContainerPs;
+pub(crate) use run::{ContainerCreate, Pull, is_missing_program, with_help};
 
 use super::CommandOutput;
 use super::flags::Matches;
@@ -20,7 +19,6 @@ use crate::state::api::{EndpointSettings, HostConfig};
 
 /// A command for the containers of an engine.
 #[derive(Clone, Debug, PartialEq)]
-#[expect(missing_docs, reason = "the variants are the commands")]
 pub enum ContainerCommand {
     Inspect(Inspect),
     Kill(ContainerKill),

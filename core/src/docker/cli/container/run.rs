@@ -19,7 +19,6 @@ const EXIT_PROGRAM_NOT_FOUND: u8 = 127;
 
 /// When the image is pulled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the variants are the values of `--pull`")]
 pub enum Pull {
     Always,
     Missing,
@@ -97,7 +96,7 @@ pub(super) fn refuse_unsupported(command: &str, matches: &Matches) -> Result<(),
 }
 
 /// An error in the form that `docker run` gives it.
-pub fn with_help(command: &str, error: CommandOutput) -> CommandOutput {
+pub(crate) fn with_help(command: &str, error: CommandOutput) -> CommandOutput {
     let code = if is_missing_program(&error.stderr) {
         EXIT_PROGRAM_NOT_FOUND
     } else {

@@ -177,7 +177,7 @@ fn assign_gateway(configs: &mut [IpamConfig], gateway: &str) -> Result<(), Strin
 }
 
 /// Validates address ranges as the engine does, and returns all errors.
-pub fn check_ranges(configs: &[IpamConfig]) -> Result<(), String> {
+pub(crate) fn check_ranges(configs: &[IpamConfig]) -> Result<(), String> {
     let lines: Vec<String> = configs
         .iter()
         .flat_map(config_errors)

@@ -8,7 +8,7 @@ mod create;
 #[cfg(test)]
 mod tests;
 
-pub use create::{NetworkCreate, check_ranges};
+pub(crate) use create::{NetworkCreate, check_ranges};
 
 use super::CommandOutput;
 use super::flags::Matches;
@@ -17,7 +17,6 @@ use super::values::ListFilter;
 
 /// A command of `docker network`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the variants are the commands")]
 pub enum NetworkCommand {
     Create(NetworkCreate),
     Inspect(NetworkInspect),

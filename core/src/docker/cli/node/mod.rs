@@ -9,12 +9,12 @@ mod rm;
 mod role;
 mod update;
 
-pub use inspect::NodeInspect;
-pub use ls::NodeLs;
-pub use ps::NodePs;
-pub use rm::NodeRm;
-pub use role::NodeRoleChange;
-pub use update::NodeUpdate;
+pub(crate) use inspect::NodeInspect;
+pub(crate) use ls::NodeLs;
+pub(crate) use ps::NodePs;
+pub(crate) use rm::NodeRm;
+pub(crate) use role::NodeRoleChange;
+pub(crate) use update::NodeUpdate;
 
 use super::CommandOutput;
 use super::flags::Matches;
@@ -22,7 +22,6 @@ use crate::state::model::NodeRole;
 
 /// A command of `docker node`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the variants are the commands")]
 pub enum NodeCommand {
     Demote(NodeRoleChange),
     Inspect(NodeInspect),

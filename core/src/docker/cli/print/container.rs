@@ -16,7 +16,7 @@ use crate::state::model::Labels;
 
 /// A container in a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ContainerRow {
+pub(crate) struct ContainerRow {
     /// The full ID.
     pub id: String,
     /// The container's name.
@@ -108,7 +108,7 @@ impl Row for ContainerRow {
 }
 
 /// Prints containers.
-pub fn container_ls(
+pub(crate) fn container_ls(
     rows: &[ContainerRow],
     format: &Format,
     quiet: bool,

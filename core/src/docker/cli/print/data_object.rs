@@ -15,7 +15,7 @@ use crate::state::model::{Annotations, Labels, Meta};
 
 /// A config or a secret in a list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct DataRow {
+pub(crate) struct DataRow {
     /// The full ID.
     pub id: String,
     /// Name.
@@ -88,7 +88,7 @@ impl Row for SecretRow {
 }
 
 /// Prints configs in the natural order of their names.
-pub fn config_ls(
+pub(crate) fn config_ls(
     rows: Vec<DataRow>,
     format: &Format,
     quiet: bool,
@@ -98,7 +98,7 @@ pub fn config_ls(
 }
 
 /// Prints secrets in the natural order of their names.
-pub fn secret_ls(
+pub(crate) fn secret_ls(
     rows: Vec<DataRow>,
     format: &Format,
     quiet: bool,
@@ -114,7 +114,7 @@ fn sorted(mut rows: Vec<DataRow>) -> Vec<DataRow> {
 
 /// A config or a secret for `inspect --pretty`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct DataPretty {
+pub(crate) struct DataPretty {
     /// The full ID.
     pub id: String,
     /// Version and times.
@@ -126,7 +126,7 @@ pub struct DataPretty {
 }
 
 /// Prints objects for `inspect --pretty`.
-pub fn data_pretty(objects: &[DataPretty]) -> String {
+pub(crate) fn data_pretty(objects: &[DataPretty]) -> String {
     let mut text = String::new();
     for object in objects {
         match &object.data {

@@ -41,7 +41,7 @@ impl EngineEvent {
 }
 
 /// The kind of container events.
-pub const CONTAINER: &str = "container";
+pub(crate) const CONTAINER: &str = "container";
 
 /// The output format of events.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -88,13 +88,8 @@ impl EventFormat {
     }
 }
 
-/// The line of an event.
-pub fn event_line(event: &EngineEvent, format: &EventFormat) -> String {
-    event_line_for(ClientRelease::default(), event, format)
-}
-
 /// The line that a release of the client prints for an event.
-pub(crate) fn event_line_for(
+pub(crate) fn event_line(
     client: ClientRelease,
     event: &EngineEvent,
     format: &EventFormat,

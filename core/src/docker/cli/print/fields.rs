@@ -12,7 +12,7 @@ pub(super) fn label_list(labels: &Labels) -> String {
 }
 
 /// The first twelve characters of an id (`formatter.TruncateID`).
-pub fn short_id(id: &str) -> &str {
+pub(crate) fn short_id(id: &str) -> &str {
     id.char_indices().nth(12).map_or(id, |(at, _)| &id[..at])
 }
 
@@ -27,7 +27,7 @@ pub(super) fn ellipsis(text: &str, width: usize) -> String {
 
 /// The familiar name of an image: without the default registry, and without the digest if there is
 /// a tag (`reference.FamiliarString`).
-pub fn familiar_image(image: &str) -> &str {
+pub(crate) fn familiar_image(image: &str) -> &str {
     let image = image.strip_prefix("docker.io/").unwrap_or(image);
     let image = image.strip_prefix("library/").unwrap_or(image);
     let Some((name, _digest)) = image.split_once('@') else {
@@ -38,7 +38,7 @@ pub fn familiar_image(image: &str) -> &str {
 }
 
 /// A memory size with four significant digits: `23.54GiB` (go-units `BytesSize`, `%.4g`).
-pub fn binary_size(bytes: u64) -> String {
+pub(crate) fn binary_size(bytes: u64) -> String {
     const UNITS: [&str; 7] = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
     let mut power = 0;
     while bytes >> (10 * power) >= 1024 {

@@ -11,7 +11,7 @@ use crate::docker::cli::flags::Matches;
 use crate::state::model::Labels;
 
 /// The exit code of some commands for a template that cannot be parsed.
-pub const BAD_TEMPLATE: u8 = 64;
+pub(crate) const BAD_TEMPLATE: u8 = 64;
 
 /// The output format of a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ pub enum Format {
 
 impl Format {
     /// Parses `--format` of a list.
-    pub fn of_list(matches: &Matches) -> Result<Self, CommandOutput> {
+    pub(crate) fn of_list(matches: &Matches) -> Result<Self, CommandOutput> {
         let text = matches.text_or_empty("format");
         let template = |text: &str| Template::parse_format(text).map_err(CommandOutput::from);
         Ok(match text.as_str() {
@@ -63,7 +63,7 @@ impl InspectFormat {
 
     /// Parses `--format` and `--pretty`. For commands that have both, an invalid template is an
     /// ordinary error.
-    pub fn read_with_pretty(matches: &Matches) -> Result<Self, CommandOutput> {
+    pub(crate) fn read_with_pretty(matches: &Matches) -> Result<Self, CommandOutput> {
         if matches.flag("pretty") {
             return Ok(Self::Pretty);
         }
@@ -80,7 +80,7 @@ impl InspectFormat {
 pub(super) type RowFields = Vec<(&'static str, Value)>;
 
 /// A row of a list.
-pub trait Row {
+pub(crate) trait Row {
     /// The name of its Go type, for errors about unknown fields.
     const TYPE_NAME: &'static str;
     /// What the command says before the error of a template.
@@ -111,7 +111,11 @@ struct RowContent<'r> {
 }
 
 /// Prints a list. With `quiet`, the default table becomes a list of IDs.
-pub fn list<R: Row>(rows: &[R], format: &Format, quiet: bool) -> Result<String, CommandOutput> {
+pub(crate) fn list<R: Row>(
+    rows: &[R],
+    format: &Format,
+    quiet: bool,
+) -> Result<String, CommandOutput> {
     let kind = RowKind {
         type_name: R::TYPE_NAME,
         template_error: R::TEMPLATE_ERROR,

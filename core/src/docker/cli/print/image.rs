@@ -63,14 +63,14 @@ impl Row for ImageRow {
 }
 
 /// A size in powers of 1000 with this many significant digits (go-units `HumanSizeWithPrecision`).
-pub fn decimal_size(bytes: u64, digits: usize) -> String {
+pub(crate) fn decimal_size(bytes: u64, digits: usize) -> String {
     let power = bytes.checked_ilog(1000).unwrap_or(0);
     let unit = ["B", "kB", "MB", "GB", "TB", "PB", "EB"][power as usize];
     significant(bytes.into(), 1000_u128.pow(power), digits) + unit
 }
 
 /// Prints a row for each tag, and for each repository in which an image has only a digest.
-pub fn image_ls(
+pub(crate) fn image_ls(
     images: &[ImageSummary],
     options: &ImageListOptions,
     now: SimTime,

@@ -14,7 +14,7 @@ use crate::state::model::{Engine, Founding, NodeDescription};
 
 /// The data of `docker info`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct EngineInfo {
+pub(crate) struct EngineInfo {
     /// Containers that run.
     pub containers_running: u64,
     /// Containers that have stopped.
@@ -41,7 +41,7 @@ pub struct EngineInfo {
 
 /// The swarm state of an engine (moby `api/types/swarm` LocalNodeState).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum LocalState {
+pub(crate) enum LocalState {
     /// The node is a member of a swarm.
     #[default]
     Active,
@@ -55,7 +55,7 @@ pub enum LocalState {
 
 impl LocalState {
     /// The word of the Docker API.
-    pub const fn as_str(self) -> &'static str {
+    pub(crate) const fn as_str(self) -> &'static str {
         match self {
             Self::Active => "active",
             Self::Pending => "pending",
@@ -67,7 +67,7 @@ impl LocalState {
 
 /// The swarm section.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct SwarmInfo {
+pub(crate) struct SwarmInfo {
     /// The swarm state of the engine.
     pub state: LocalState,
     /// The node's id in the swarm.
@@ -84,7 +84,7 @@ pub struct SwarmInfo {
 
 /// The data of a manager about its swarm.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct SwarmManagerInfo {
+pub(crate) struct SwarmManagerInfo {
     /// Id of the swarm.
     pub cluster_id: String,
     /// The number of managers.
@@ -115,13 +115,9 @@ pub struct SwarmManagerInfo {
     pub root_rotation: bool,
 }
 
-/// Prints `docker info`; warnings go to standard error.
-pub fn info(engine: &EngineInfo) -> CommandOutput {
-    info_with_plugins(engine, None, ImageBackend::default())
-}
-
-/// Prints `docker info` with the plugins that the description of the node lists.
-pub(crate) fn info_with_plugins(
+/// Prints `docker info` with the plugins that the description of the node lists. Warnings go to
+/// standard error.
+pub(crate) fn info(
     engine: &EngineInfo,
     description: Option<&NodeDescription>,
     store: ImageBackend,

@@ -13,7 +13,7 @@ use crate::base::go_template::check_size;
 use crate::docker::cli::CommandOutput;
 
 /// Prints objects. Not for `--pretty`, which differs for each kind of object.
-pub fn inspect<T: Serialize>(
+pub(crate) fn inspect<T: Serialize>(
     objects: &[T],
     format: &InspectFormat,
 ) -> Result<String, CommandOutput> {
@@ -21,7 +21,7 @@ pub fn inspect<T: Serialize>(
 }
 
 /// Prints objects that templates see as Go structs of the type `type_name`.
-pub fn inspect_as<T: Serialize>(
+pub(crate) fn inspect_as<T: Serialize>(
     objects: &[T],
     format: &InspectFormat,
     type_name: &str,
@@ -31,7 +31,7 @@ pub fn inspect_as<T: Serialize>(
 }
 
 /// An object as JSON on one line.
-pub fn json<T: Serialize>(object: &T) -> String {
+pub(crate) fn json<T: Serialize>(object: &T) -> String {
     serde_json::to_string(object).expect("the objects of the API are JSON")
 }
 

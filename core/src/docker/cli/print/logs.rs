@@ -12,7 +12,7 @@ use crate::docker::cli::service::ServiceLogs;
 
 /// The task that a line of a service's output comes from.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LogSource {
+pub(crate) struct LogSource {
     /// The task's service, by name or id.
     pub service: String,
     /// The task's slot; 0 for a task of a global service.
@@ -24,7 +24,7 @@ pub struct LogSource {
 }
 
 /// A line of a service's output. `slot_digits` is how many digits the largest slot has.
-pub fn service_log_line(
+pub(crate) fn service_log_line(
     source: &LogSource,
     at: SimTime,
     line: &str,
@@ -73,7 +73,12 @@ fn write_task_prefix(
 }
 
 /// A line of a container's output.
-pub fn container_log_line(at: SimTime, line: &str, timestamps: bool, details: bool) -> String {
+pub(crate) fn container_log_line(
+    at: SimTime,
+    line: &str,
+    timestamps: bool,
+    details: bool,
+) -> String {
     let mut text = log_time(at, timestamps);
     if details {
         text.push(' ');

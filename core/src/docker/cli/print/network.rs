@@ -12,7 +12,7 @@ use crate::state::model::Labels;
 
 /// A network in a list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct NetworkRow {
+pub(crate) struct NetworkRow {
     /// The ID, truncated or full as it is printed.
     pub id: String,
     /// The network's name.
@@ -69,7 +69,7 @@ impl Row for NetworkRow {
 }
 
 /// Prints networks in the natural order of their names.
-pub fn network_ls(
+pub(crate) fn network_ls(
     mut rows: Vec<NetworkRow>,
     format: &Format,
     quiet: bool,

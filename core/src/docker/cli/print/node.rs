@@ -11,7 +11,7 @@ use crate::state::model::{Availability, NodeState};
 
 /// A node in a list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct NodeRow {
+pub(crate) struct NodeRow {
     /// The full ID.
     pub id: String,
     /// Whether this is the node of the engine.
@@ -30,25 +30,22 @@ pub struct NodeRow {
 
 /// The manager status of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ManagerStatus {
+pub(crate) enum ManagerStatus {
     /// The leader.
     Leader,
     /// The leader has a connection to it.
     Reachable,
     /// The leader has no connection to it.
     Unreachable,
-    /// Not known yet.
-    Unknown,
 }
 
 impl ManagerStatus {
     /// The word in the table.
-    pub const fn as_str(self) -> &'static str {
+    pub(crate) const fn as_str(self) -> &'static str {
         match self {
             Self::Leader => "Leader",
             Self::Reachable => "Reachable",
             Self::Unreachable => "Unreachable",
-            Self::Unknown => "Unknown",
         }
     }
 }
@@ -103,7 +100,7 @@ impl Row for NodeRow {
 }
 
 /// Prints nodes in the natural order of their hostnames.
-pub fn node_ls(
+pub(crate) fn node_ls(
     mut rows: Vec<NodeRow>,
     format: &Format,
     quiet: bool,

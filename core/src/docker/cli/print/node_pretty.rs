@@ -10,7 +10,7 @@ use crate::state::model::{Availability, Engine, Labels, NodeDescription, NodeSta
 
 /// A node for `inspect --pretty`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct NodePretty {
+pub(crate) struct NodePretty {
     /// The full ID.
     pub id: String,
     /// The labels of its spec.
@@ -35,7 +35,7 @@ pub struct NodePretty {
 
 /// The manager section of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ManagerPretty {
+pub(crate) struct ManagerPretty {
     /// Address and port of its API for other managers.
     pub address: String,
     /// Whether the leader can reach it.
@@ -45,7 +45,7 @@ pub struct ManagerPretty {
 }
 
 /// Prints nodes, one after the other.
-pub fn node_pretty(nodes: &[NodePretty]) -> String {
+pub(crate) fn node_pretty(nodes: &[NodePretty]) -> String {
     nodes.iter().map(node_text).collect()
 }
 

@@ -2,7 +2,7 @@
 
 /// The notice on standard error about an image that is not in a registry
 /// (moby `client/service_create.go`).
-pub fn unresolved_image(image: &str) -> String {
+pub(crate) fn unresolved_image(image: &str) -> String {
     format!(
         "image {image} could not be accessed on a registry to record\n\
          its digest. Each node will access {image} independently,\n\

@@ -5,7 +5,7 @@ use crate::state::model::{PortConfig, PortProtocol, PublishMode};
 
 /// The ports of a service in the routing mesh, with consecutive ones as a range
 /// (docker/cli `cli/command/service/formatter.go`).
-pub fn ingress_ports(ports: &[PortConfig]) -> String {
+pub(crate) fn ingress_ports(ports: &[PortConfig]) -> String {
     let mut sorted: Vec<&PortConfig> = ports.iter().collect();
     sorted.order_by_key(|port| (port.protocol.as_str(), port.published_port));
 
@@ -34,7 +34,7 @@ pub fn ingress_ports(ports: &[PortConfig]) -> String {
 
 /// The ports of a task on its own node (docker/cli
 /// `cli/command/task/formatter.go`).
-pub fn host_ports(ports: &[PortConfig]) -> String {
+pub(crate) fn host_ports(ports: &[PortConfig]) -> String {
     let texts: Vec<String> = ports
         .iter()
         .map(|port| {

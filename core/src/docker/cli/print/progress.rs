@@ -9,7 +9,7 @@ use crate::state::model::TaskState;
 
 /// A message about one line.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ProgressMessage {
+pub(crate) struct ProgressMessage {
     /// The line it belongs to: `overall progress`, `1/3`, `verify`.
     pub id: String,
     /// The message.
@@ -41,7 +41,7 @@ impl ProgressMessage {
     }
 
     /// The number of running tasks out of the desired ones.
-    pub fn overall(running: u64, wanted: u64, rolling_back: bool) -> Self {
+    pub(crate) fn overall(running: u64, wanted: u64, rolling_back: bool) -> Self {
         let what = if rolling_back {
             "rolling back update: "
         } else {
@@ -54,17 +54,17 @@ impl ProgressMessage {
     }
 
     /// A global service has no tasks yet.
-    pub fn waiting_for_tasks() -> Self {
+    pub(crate) fn waiting_for_tasks() -> Self {
         Self::new("overall progress", "waiting for new tasks")
     }
 
     /// The line of a task that has no state yet.
-    pub fn empty_row(label: &str) -> Self {
+    pub(crate) fn empty_row(label: &str) -> Self {
         Self::new(label, " ")
     }
 
     /// The state of a task. Tasks of a job have one more step, because they complete.
-    pub fn state_row(label: &str, state: TaskState, is_job: bool) -> Self {
+    pub(crate) fn state_row(label: &str, state: TaskState, is_job: bool) -> Self {
         // Step 2 is a state that only older versions of SwarmKit used.
         let step = match state {
             TaskState::New => 1,
@@ -85,7 +85,7 @@ impl ProgressMessage {
     }
 
     /// The error of a task, on its line.
-    pub fn error_row(label: &str, error: &str) -> Self {
+    pub(crate) fn error_row(label: &str, error: &str) -> Self {
         /// Longer errors are truncated.
         const WIDTH: usize = 75;
         let error = error.replace('\n', " ");
@@ -93,7 +93,7 @@ impl ProgressMessage {
     }
 
     /// The number of completed tasks of a job; only for terminals.
-    pub fn job(done: u64, wanted: u64) -> Self {
+    pub(crate) fn job(done: u64, wanted: u64) -> Self {
         let width = wanted.to_string().len();
         Self {
             bar: Some((done, wanted)),
@@ -105,13 +105,13 @@ impl ProgressMessage {
     }
 
     /// A global job has no tasks yet.
-    pub fn waiting_for_job() -> Self {
+    pub(crate) fn waiting_for_job() -> Self {
         Self::new("job progress", "waiting for tasks")
     }
 
     /// The number of active tasks of a job, out of the desired ones. Both are padded to the width
     /// of `at_once`, the maximum number of concurrent tasks.
-    pub fn job_active(active: u64, desired: u64, at_once: u64) -> Self {
+    pub(crate) fn job_active(active: u64, desired: u64, at_once: u64) -> Self {
         let width = at_once.to_string().len();
         Self::new(
             "active tasks",
@@ -120,12 +120,12 @@ impl ProgressMessage {
     }
 
     /// A job is done.
-    pub fn job_complete() -> Self {
+    pub(crate) fn job_complete() -> Self {
         Self::plain("", "job complete")
     }
 
     /// The service has converged and is monitored for this many more nanoseconds.
-    pub fn verifying(remaining_ns: u64) -> Self {
+    pub(crate) fn verifying(remaining_ns: u64) -> Self {
         // The client computes this a little later, so it prints exactly 5 s as 5, not as 6.
         let seconds = remaining_ns.saturating_sub(1) / crate::base::time::SECOND + 1;
         Self::new(
@@ -135,32 +135,32 @@ impl ProgressMessage {
     }
 
     /// A task failed during the monitoring period.
-    pub fn detected_failure() -> Self {
+    pub(crate) fn detected_failure() -> Self {
         Self::new("verify", "Detected task failure")
     }
 
     /// The service has converged.
-    pub fn converged(service_id: &str) -> Self {
+    pub(crate) fn converged(service_id: &str) -> Self {
         Self::new("verify", format!("Service {service_id} converged"))
     }
 
     /// An update is being rolled back.
-    pub fn rollback(message: &str) -> Self {
+    pub(crate) fn rollback(message: &str) -> Self {
         Self::new("rollback", message)
     }
 
     /// An update was rolled back.
-    pub fn rolled_back(message: &str) -> Self {
+    pub(crate) fn rolled_back(message: &str) -> Self {
         Self::plain("rollback", message)
     }
 
     /// The digest of the new root certificate.
-    pub fn root_digest(digest: &str) -> Self {
+    pub(crate) fn root_digest(digest: &str) -> Self {
         Self::new("desired root digest", format!("sha256:{digest}"))
     }
 
     /// How many nodes have a certificate of the new root.
-    pub fn certificates(count: u64, total: u64) -> Self {
+    pub(crate) fn certificates(count: u64, total: u64) -> Self {
         Self {
             bar: Some((count, total)),
             counts: format!("{count}/{total} nodes"),
@@ -169,7 +169,7 @@ impl ProgressMessage {
     }
 
     /// How many nodes trust the new root.
-    pub fn trusted_roots(count: u64, total: u64) -> Self {
+    pub(crate) fn trusted_roots(count: u64, total: u64) -> Self {
         Self {
             bar: Some((count, total)),
             counts: format!("{count}/{total} nodes"),
@@ -178,7 +178,7 @@ impl ProgressMessage {
     }
 
     /// The hint about the state of a CA rotation.
-    pub fn where_to_look_for_roots() -> Self {
+    pub(crate) fn where_to_look_for_roots() -> Self {
         Self::plain(
             "",
             "Use `swarmctl cluster inspect default` to check progress.",
@@ -186,12 +186,12 @@ impl ProgressMessage {
     }
 
     /// The wait was interrupted; the operation goes on.
-    pub fn in_background() -> Self {
+    pub(crate) fn in_background() -> Self {
         Self::plain("", "Operation continuing in background.")
     }
 
     /// The hint with the command that shows the progress after an interrupted wait.
-    pub fn where_to_look(service: &str) -> Self {
+    pub(crate) fn where_to_look(service: &str) -> Self {
         let text = format!("Use `docker service ps {service}` to check progress.");
         Self::plain("", text)
     }
@@ -206,13 +206,13 @@ impl ProgressMessage {
 
 /// The lines of a wait, in the order in which they first appeared.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Screen {
+pub(crate) struct Screen {
     messages: Vec<ProgressMessage>,
 }
 
 impl Screen {
     /// Adds a message, and returns the line to print if the output is not a terminal.
-    pub fn show(&mut self, message: ProgressMessage) -> Option<String> {
+    pub(crate) fn show(&mut self, message: ProgressMessage) -> Option<String> {
         let line = message
             .bar
             .is_none()
@@ -230,7 +230,7 @@ impl Screen {
     }
 
     /// The current contents of a terminal with this many columns.
-    pub fn terminal(&self, columns: u16) -> String {
+    pub(crate) fn terminal(&self, columns: u16) -> String {
         /// Bars need a terminal wider than this.
         const COLUMNS_WITH_BAR: u16 = 110;
 

@@ -10,7 +10,7 @@ use crate::state::model::{PortConfig, ServiceMode};
 
 /// A service in a list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ServiceRow {
+pub(crate) struct ServiceRow {
     /// The full ID.
     pub id: String,
     /// Name.
@@ -82,7 +82,7 @@ impl Row for ServiceRow {
 }
 
 /// Prints services in the natural order of their names.
-pub fn service_ls(
+pub(crate) fn service_ls(
     mut rows: Vec<ServiceRow>,
     format: &Format,
     quiet: bool,

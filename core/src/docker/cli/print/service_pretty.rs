@@ -14,7 +14,7 @@ use crate::state::model::{
 
 /// A service for `inspect --pretty`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ServicePretty {
+pub(crate) struct ServicePretty {
     /// The full ID.
     pub id: String,
     /// The spec. Unset fields are shown with their defaults.
@@ -29,7 +29,7 @@ pub struct ServicePretty {
 
 /// The status of the last update of a service, with ages instead of times.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct UpdateStatusPretty {
+pub(crate) struct UpdateStatusPretty {
     /// The state of the update.
     pub state: UpdateState,
     /// The time since it started, in nanoseconds.
@@ -41,7 +41,7 @@ pub struct UpdateStatusPretty {
 }
 
 /// Prints services, each after an empty line.
-pub fn service_pretty(services: &[ServicePretty]) -> String {
+pub(crate) fn service_pretty(services: &[ServicePretty]) -> String {
     let mut text = String::new();
     for service in services {
         write_service(&mut text, service);

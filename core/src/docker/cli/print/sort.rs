@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 /// Compares two texts; `web.2` comes before `web.10`.
-pub fn natural(a: &str, b: &str) -> Ordering {
+pub(crate) fn natural(a: &str, b: &str) -> Ordering {
     let mut a = a.as_bytes();
     let mut b = b.as_bytes();
     while let (Some(first_a), Some(first_b)) = (a.first(), b.first()) {

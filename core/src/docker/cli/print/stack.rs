@@ -9,7 +9,7 @@ use crate::docker::cli::CommandOutput;
 
 /// A stack in a list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct StackRow {
+pub(crate) struct StackRow {
     /// Name.
     pub name: String,
     /// The number of its services.
@@ -31,7 +31,7 @@ impl Row for StackRow {
 }
 
 /// Prints stacks in the natural order of their names.
-pub fn stack_ls(mut rows: Vec<StackRow>, format: &Format) -> Result<String, CommandOutput> {
+pub(crate) fn stack_ls(mut rows: Vec<StackRow>, format: &Format) -> Result<String, CommandOutput> {
     rows.order_by(|a, b| natural(&a.name, &b.name));
     list(&rows, format, false)
 }

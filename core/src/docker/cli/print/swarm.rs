@@ -5,7 +5,7 @@ use std::fmt::Write;
 use crate::state::model::NodeRole;
 
 /// How to unlock a manager after a restart (`unlock_key.go` printUnlockCommand).
-pub fn unlock_command(key: &str) -> String {
+pub(crate) fn unlock_command(key: &str) -> String {
     format!(
         "To unlock a swarm manager after it restarts, run the `docker swarm unlock`\n\
          command and provide the following key:\n\
@@ -18,7 +18,7 @@ pub fn unlock_command(key: &str) -> String {
 }
 
 /// The command with which a node joins in a role (`join_token.go` printJoinCommand).
-pub fn join_command(role: NodeRole, token: &str, manager_address: &str) -> String {
+pub(crate) fn join_command(role: NodeRole, token: &str, manager_address: &str) -> String {
     format!(
         "To add a {role} to this swarm, run the following command:\n\
          \n\
@@ -29,7 +29,7 @@ pub fn join_command(role: NodeRole, token: &str, manager_address: &str) -> Strin
 
 /// The output of `docker swarm init` (`init.go` runInit). `join` is the text with the join command;
 /// `unlock_key` is set with `--autolock`.
-pub fn swarm_initialized(node_id: &str, join: &str, unlock_key: Option<&str>) -> String {
+pub(crate) fn swarm_initialized(node_id: &str, join: &str, unlock_key: Option<&str>) -> String {
     let unlock = unlock_key.map(unlock_command).unwrap_or_default();
     format!(
         "Swarm initialized: current node ({node_id}) is now a manager.\n\
@@ -44,7 +44,7 @@ pub fn swarm_initialized(node_id: &str, join: &str, unlock_key: Option<&str>) ->
 /// The warning before a manager leaves (moby `daemon/cluster/swarm.go` Leave). `managers` has the
 /// numbers of reachable managers, including this one, and of unreachable ones; `None` if they are
 /// unknown.
-pub fn leave_warning(managers: Option<(u64, u64)>) -> String {
+pub(crate) fn leave_warning(managers: Option<(u64, u64)>) -> String {
     let mut text = "You are attempting to leave the swarm on a node that is participating as a \
                     manager. "
         .to_owned();

@@ -1,39 +1,30 @@
 //! Tables with docker's settings of Go's tabwriter: columns at least 10 wide, padding 3.
 
 const GAP: usize = 3;
-const NARROW_GAP: usize = 2;
 const COLUMN_WIDTH_MIN: usize = 10;
 
 /// A table: rows of cells.
 #[derive(Clone, Debug, Default)]
-pub struct TextTable {
+pub(crate) struct TextTable {
     lines: Vec<Vec<String>>,
 }
 
 impl TextTable {
     /// A table with a header.
-    pub fn new<T: Into<String>>(header: impl IntoIterator<Item = T>) -> Self {
+    pub(crate) fn new<T: Into<String>>(header: impl IntoIterator<Item = T>) -> Self {
         let mut table = Self::default();
         table.line(header);
         table
     }
 
     /// Adds a row.
-    pub fn line<T: Into<String>>(&mut self, cells: impl IntoIterator<Item = T>) {
+    pub(crate) fn line<T: Into<String>>(&mut self, cells: impl IntoIterator<Item = T>) {
         self.lines.push(cells.into_iter().map(Into::into).collect());
     }
 
     /// Renders the table. The last cell of a row and empty cells are not padded.
-    pub fn render(&self) -> String {
+    pub(crate) fn render(&self) -> String {
         self.aligned(GAP, COLUMN_WIDTH_MIN)
-    }
-
-    /// Renders a table with many narrow columns. Docker has no such table.
-    pub fn render_narrow(&self) -> String {
-        let text = self.aligned(NARROW_GAP, 0);
-        text.lines()
-            .flat_map(|line| [line.trim_end(), "\n"])
-            .collect()
     }
 
     /// Renders the table with at least `gap` spaces between cells. `width_min` includes the gap.

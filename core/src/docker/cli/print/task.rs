@@ -14,7 +14,7 @@ use crate::state::model::{PortConfig, TaskState};
 
 /// A task in a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TaskRow {
+pub(crate) struct TaskRow {
     /// The full ID.
     pub id: String,
     /// Name of its service and its slot, or the whole id of its node: `web.1`.
@@ -134,7 +134,10 @@ impl Row for PrintedTask {
 }
 
 /// Prints tasks by name, the newest of a name first and the older ones indented under it.
-pub fn task_ls(mut rows: Vec<TaskRow>, options: &TaskListOptions) -> Result<String, CommandOutput> {
+pub(crate) fn task_ls(
+    mut rows: Vec<TaskRow>,
+    options: &TaskListOptions,
+) -> Result<String, CommandOutput> {
     // Rows are in creation order: of two with the same time, the later row is the newer task.
     rows.reverse();
     rows.order_by(|a, b| natural(&a.name, &b.name).then(b.created_at.cmp(&a.created_at)));

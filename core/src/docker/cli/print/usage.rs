@@ -6,7 +6,7 @@ use super::{binary_size, decimal_size, short_id};
 use crate::state::api::Stats;
 
 /// A size with decimal units and four digits (`units.HumanSize`).
-pub fn disk_size(bytes: u64) -> String {
+pub(crate) fn disk_size(bytes: u64) -> String {
     decimal_size(bytes, 4)
 }
 
@@ -22,7 +22,7 @@ fn percentage(part: u64, total: u64) -> String {
 
 /// A container in `docker stats`.
 #[derive(Clone, Debug)]
-pub struct StatsRow {
+pub(crate) struct StatsRow {
     /// The container's usage.
     pub stats: Stats,
     /// Print the full ID.
@@ -73,7 +73,7 @@ impl Row for StatsRow {
 
 /// A kind of object in `docker system df`.
 #[derive(Clone, Debug)]
-pub struct DiskRow {
+pub(crate) struct DiskRow {
     /// The name of the kind.
     pub kind: &'static str,
     /// For each object, its size in bytes and whether it is in use.

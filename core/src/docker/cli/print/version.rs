@@ -6,7 +6,7 @@ use crate::docker::cli::{CLIENT_VERSION, ClientRelease};
 
 /// The server section of `docker version`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ServerVersion {
+pub(crate) struct ServerVersion {
     /// `28.2.2`.
     pub version: String,
     /// `1.50`.
@@ -29,7 +29,7 @@ pub struct ServerVersion {
 
 /// A component of the engine.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Component {
+pub(crate) struct Component {
     /// The component's name.
     pub name: String,
     /// The component's version.
@@ -53,11 +53,6 @@ impl Default for ServerVersion {
             components: Vec::new(),
         }
     }
-}
-
-/// Prints the versions of the client and of an engine.
-pub fn version(server: &ServerVersion) -> String {
-    versions(ClientRelease::default(), server)
 }
 
 /// Prints the versions of a release of the client and of an engine.

@@ -15,7 +15,7 @@ use crate::state::model::{Labels, LocalVolume, Volume};
 
 /// A local volume of a node, in a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct VolumeRow {
+pub(crate) struct VolumeRow {
     /// The volume's name.
     pub name: String,
     /// The volume's other properties.
@@ -24,7 +24,7 @@ pub struct VolumeRow {
 
 /// A volume of either kind.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum AnyVolume {
+pub(crate) enum AnyVolume {
     /// A volume of the node.
     Local(VolumeRow),
     /// A cluster volume.
@@ -33,7 +33,7 @@ pub enum AnyVolume {
 
 impl AnyVolume {
     /// The volume's name.
-    pub fn name(&self) -> &str {
+    pub(crate) fn name(&self) -> &str {
         match self {
             Self::Local(row) => &row.name,
             Self::Cluster(volume) => &volume.annotations.name,
@@ -41,7 +41,7 @@ impl AnyVolume {
     }
 
     /// The volume's driver.
-    pub fn driver(&self) -> &str {
+    pub(crate) fn driver(&self) -> &str {
         match self {
             Self::Local(row) => &row.volume.driver,
             Self::Cluster(volume) => &volume.driver,
@@ -49,7 +49,7 @@ impl AnyVolume {
     }
 
     /// The volume's labels.
-    pub fn labels(&self) -> &Labels {
+    pub(crate) fn labels(&self) -> &Labels {
         match self {
             Self::Local(row) => &row.volume.labels,
             Self::Cluster(volume) => &volume.annotations.labels,
@@ -120,7 +120,7 @@ fn status(volume: &Volume) -> String {
 }
 
 /// Prints volumes in the natural order of their names.
-pub fn volume_ls(
+pub(crate) fn volume_ls(
     mut rows: Vec<AnyVolume>,
     format: &Format,
     quiet: bool,

@@ -16,24 +16,23 @@ mod spec;
 mod update;
 
 pub(crate) use change::ServiceFlags;
-pub use create::ServiceCreate;
-pub use inspect::ServiceInspect;
-pub use logs::ServiceLogs;
-pub use ls::ServiceLs;
-pub use ps::ServicePs;
-pub use rm::ServiceRm;
-pub use rollback::ServiceRollback;
-pub use scale::{ServiceScale, scaled};
+pub(crate) use create::ServiceCreate;
+pub(crate) use inspect::ServiceInspect;
+pub(crate) use logs::ServiceLogs;
+pub(crate) use ls::ServiceLs;
+pub(crate) use ps::ServicePs;
+pub(crate) use rm::ServiceRm;
+pub(crate) use rollback::ServiceRollback;
+pub(crate) use scale::{ServiceScale, scaled};
 pub(super) use spec::apply_health_flags;
 pub(super) use spec::key_values;
-pub use update::ServiceUpdate;
+pub(crate) use update::ServiceUpdate;
 
 use super::CommandOutput;
 use super::flags::Matches;
 
 /// A command of `docker service`.
 #[derive(Clone, Debug, PartialEq)]
-#[expect(missing_docs, reason = "the variants are the commands")]
 pub enum ServiceCommand {
     Create(Box<ServiceCreate>),
     Inspect(ServiceInspect),

@@ -47,7 +47,7 @@ fn invalid_specifier(specifier: &str) -> CommandOutput {
 
 /// The spec with another number of replicas or completions. The client prints the error after the
 /// name of the service.
-pub fn scaled(current: &ServiceSpec, count: u64) -> Result<ServiceSpec, String> {
+pub(crate) fn scaled(current: &ServiceSpec, count: u64) -> Result<ServiceSpec, String> {
     let mut spec = current.clone();
     match &mut spec.mode {
         ServiceMode::Replicated { replicas } => *replicas = count,

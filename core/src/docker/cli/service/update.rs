@@ -60,14 +60,14 @@ impl ServiceUpdate {
 
     /// The error for `--rollback` with flags that conflict with it. The client reports it only
     /// after it has found the service.
-    pub fn rollback_conflict(&self) -> Option<CommandOutput> {
+    pub(crate) fn rollback_conflict(&self) -> Option<CommandOutput> {
         let compatible = ["rollback", "detach", "quiet"];
         let conflict = self.rollback && self.flags.names().any(|name| !compatible.contains(&name));
         conflict.then(|| CommandOutput::refused("other flags may not be combined with --rollback"))
     }
 
     /// Replaces the names of networks in the flags, since a spec may refer to networks by id.
-    pub fn with_networks(
+    pub(crate) fn with_networks(
         mut self,
         mut rename: impl FnMut(&str) -> Result<String, CommandOutput>,
     ) -> Result<Self, CommandOutput> {

@@ -9,12 +9,12 @@ mod settings;
 mod tokens;
 mod update;
 
-pub use ca::SwarmCa;
-pub use init::SwarmInit;
-pub use join::{SwarmJoin, SwarmLeave};
-pub use settings::SwarmSettings;
-pub use tokens::{SwarmJoinToken, SwarmUnlockKey};
-pub use update::SwarmUpdate;
+pub(crate) use ca::SwarmCa;
+pub(crate) use init::SwarmInit;
+pub(crate) use join::{SwarmJoin, SwarmLeave};
+pub(crate) use settings::SwarmSettings;
+pub(crate) use tokens::{SwarmJoinToken, SwarmUnlockKey};
+pub(crate) use update::SwarmUpdate;
 
 use super::CommandOutput;
 use super::flags::Matches;
@@ -23,7 +23,6 @@ use crate::state::model::Availability;
 
 /// A command of `docker swarm`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the variants are the commands")]
 pub enum SwarmCommand {
     Ca(SwarmCa),
     Init(SwarmInit),

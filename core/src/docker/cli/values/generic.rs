@@ -18,7 +18,7 @@ pub(super) fn check(text: &str) -> Result<String, String> {
 }
 
 /// Parses all requests and sorts them by kind. Each kind may occur only once.
-pub fn generic_resources(requests: &[String]) -> Result<Vec<GenericRequest>, String> {
+pub(crate) fn generic_resources(requests: &[String]) -> Result<Vec<GenericRequest>, String> {
     let pairs: Vec<(&str, &str)> = requests
         .iter()
         .filter_map(|request| request.split_once('='))

@@ -2,7 +2,7 @@
 
 /// The familiar form of a reference, with `:latest` if it has no tag or digest. An invalid
 /// reference gets no tag: the manager rejects it.
-pub fn with_default_tag(image: &str) -> String {
+pub(crate) fn with_default_tag(image: &str) -> String {
     let image = image.strip_prefix("docker.io/").unwrap_or(image);
     let image = image
         .strip_prefix("library/")

@@ -21,12 +21,11 @@ mod rational;
 mod reference;
 mod ulimit;
 
-pub use generic::generic_resources;
-pub use image::with_default_tag;
-pub(crate) use moment::parse_date;
-pub use moment::parse_moment;
-pub use mount::MountValue;
-pub use number::parse_uint;
+pub(crate) use generic::generic_resources;
+pub(crate) use image::with_default_tag;
+pub(crate) use moment::{parse_date, parse_moment};
+pub(crate) use mount::MountValue;
+pub(crate) use number::parse_uint;
 pub(crate) use port::{is_port_spec, port_spec};
 
 use super::flags::{FlagKind, ItemKind};
@@ -37,7 +36,6 @@ use crate::state::model::{
 
 /// The value of a flag.
 #[derive(Clone, Debug, PartialEq)]
-#[expect(missing_docs, reason = "the variants are the kinds of value")]
 pub enum FlagValue {
     Bool(bool),
     Text(String),
@@ -82,7 +80,7 @@ pub(crate) fn parse_cpus(text: &str) -> Result<i64, String> {
 }
 
 /// Parses a value. The error is only the reason; [`super::flags`] adds the flag.
-pub fn read(kind: FlagKind, text: &str) -> Result<FlagValue, String> {
+pub(crate) fn read(kind: FlagKind, text: &str) -> Result<FlagValue, String> {
     match kind {
         FlagKind::Bool => number::parse_bool(text).map(FlagValue::Bool),
         FlagKind::Text => Ok(FlagValue::Text(text.to_owned())),

@@ -7,7 +7,7 @@ use crate::base::time::{DAY, EPOCH_UNIX_SECONDS, HOUR, MINUTE, SECOND, SimTime, 
 
 /// Parses a time. Durations count back from `now`. Times before the start of the simulation become
 /// its start.
-pub fn parse_moment(text: &str, now: SimTime) -> Result<SimTime, String> {
+pub(crate) fn parse_moment(text: &str, now: SimTime) -> Result<SimTime, String> {
     let is_ahead = text.starts_with('-');
     let age = text.strip_prefix(['-', '+']).unwrap_or(text);
     if text != "0"

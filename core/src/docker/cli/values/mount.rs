@@ -9,7 +9,7 @@ use crate::state::model::{Labels, Mount, MountType};
 
 /// A mount, or the engine's error for an unknown mount type. The client does not validate the type,
 /// so this is no parse error.
-pub type MountValue = Result<Mount, String>;
+pub(crate) type MountValue = Result<Mount, String>;
 
 /// Parses a mount.
 pub(super) fn parse(text: &str) -> Result<MountValue, String> {

@@ -20,7 +20,7 @@ pub(super) fn parse_bool(text: &str) -> Result<bool, String> {
 
 /// `strconv.ParseUint(text, base, 64)`. In base 0 a prefix (`0x`, `0o`, `0b`, `0`) chooses the
 /// base, and `_` may separate digits.
-pub fn parse_uint(text: &str, base: u32) -> Result<u64, String> {
+pub(crate) fn parse_uint(text: &str, base: u32) -> Result<u64, String> {
     parse_unsigned(text, base, u64::MAX).map_err(|reason| failure("ParseUint", text, reason))
 }
 

@@ -26,7 +26,7 @@ use crate::swarm::Swarm;
 /// Runs the containers of all machines. After an event it looks only at those that the event
 /// can concern.
 #[derive(Clone, Debug, Default)]
-pub struct Supervisor {
+pub(crate) struct Supervisor {
     watched: BTreeMap<TaskId, Arc<SupervisedContainer>>,
     /// The timers of the watched containers, by time.
     alarms: BTreeSet<(SimTime, TaskId)>,
@@ -76,7 +76,7 @@ struct SupervisedContainer {
 
 impl Supervisor {
     /// Whether there is any container to run.
-    pub fn has_work(&self, swarm: &Swarm) -> bool {
+    pub(crate) fn has_work(&self, swarm: &Swarm) -> bool {
         !self.watched.is_empty()
             || !swarm.standalones().is_empty()
             || !swarm.kernel.container_news.tasks.is_empty()
@@ -128,7 +128,7 @@ impl Supervisor {
 
     /// Steps every container that is due, then those that these steps wake, until none is left.
     /// `node_of` gives the current node of a machine.
-    pub fn advance(&mut self, swarm: &mut Swarm, node_of: &dyn Fn(&str) -> Option<NodeId>) {
+    pub(crate) fn advance(&mut self, swarm: &mut Swarm, node_of: &dyn Fn(&str) -> Option<NodeId>) {
         // An edit since the last look may have changed any file or connection.
         if self.edit_count != swarm.kernel.edit_count {
             self.edit_count = swarm.kernel.edit_count;

@@ -39,7 +39,7 @@ use crate::state::model::{
 use crate::swarm::Swarm;
 
 /// The polling interval of the client.
-pub const POLL_INTERVAL_NS: u64 = 200 * MILLISECOND;
+pub(crate) const POLL_INTERVAL_NS: u64 = 200 * MILLISECOND;
 /// How long a converged service is monitored, unless its update config has another value.
 const MONITOR_DEFAULT_NS: u64 = 5 * SECOND;
 /// Services with more tasks than this show a summary.
@@ -47,7 +47,7 @@ const BAR_COUNT_MAX: u64 = 20;
 
 /// A wait that blocks a terminal.
 #[derive(Clone, Debug)]
-pub struct Wait(WaitKind);
+pub(crate) struct Wait(WaitKind);
 
 #[derive(Clone, Debug)]
 enum WaitKind {
@@ -104,14 +104,14 @@ enum ServiceProgress {
 
 impl Wait {
     /// Waits for a service to converge.
-    pub fn new(service: ServiceId, reference: String, quiet: bool) -> Self {
+    pub(crate) fn new(service: ServiceId, reference: String, quiet: bool) -> Self {
         let convergence = Convergence::new(service, reference, quiet);
         Self(WaitKind::Convergence(Box::new(convergence)))
     }
 
     /// Starts the errors of this wait with its service, for commands that wait for several.
     #[must_use]
-    pub fn naming_its_service(mut self) -> Self {
+    pub(crate) fn naming_its_service(mut self) -> Self {
         if let WaitKind::Convergence(wait) = &mut self.0 {
             wait.names_service = true;
         }
@@ -129,7 +129,7 @@ impl Wait {
     }
 
     /// Whether a change of a container concerns the wait, even if the store does not change.
-    pub fn watches_containers(&self) -> bool {
+    pub(crate) fn watches_containers(&self) -> bool {
         matches!(
             self.0,
             WaitKind::Attached(_) | WaitKind::Events(_) | WaitKind::Logs(_)
@@ -137,7 +137,7 @@ impl Wait {
     }
 
     /// Passes Ctrl-C on to the container that it is attached to.
-    pub fn forward_interrupt(&self, swarm: &mut Swarm) {
+    pub(crate) fn forward_interrupt(&self, swarm: &mut Swarm) {
         if let WaitKind::Attached(attached) = &self.0 {
             attached.interrupt(swarm);
         }
@@ -149,7 +149,7 @@ impl Wait {
     }
 
     /// Whether the command shows output until it is interrupted: `logs --follow`, `watch`.
-    pub fn follows_output(&self) -> bool {
+    pub(crate) fn follows_output(&self) -> bool {
         match &self.0 {
             WaitKind::Logs(_) => true,
             WaitKind::Attached(attached) => attached.is_endless,
@@ -179,7 +179,7 @@ impl Wait {
     }
 
     /// The standard error since the last call.
-    pub fn take_errors(&mut self) -> String {
+    pub(crate) fn take_errors(&mut self) -> String {
         match &mut self.0 {
             WaitKind::Pause(pause) => std::mem::take(&mut pause.notice),
             WaitKind::Attached(attached) => attached.take_errors(),
@@ -188,12 +188,12 @@ impl Wait {
     }
 
     /// Lets a shell sleep until a time, or forever.
-    pub fn sleep(until: Option<SimTime>) -> Self {
+    pub(crate) fn sleep(until: Option<SimTime>) -> Self {
         Self::pause(until, CommandOutput::default())
     }
 
     /// Sleeps until the next round of a `watch`, which keeps no run going.
-    pub fn next_round(until: SimTime) -> Self {
+    pub(crate) fn next_round(until: SimTime) -> Self {
         Self(WaitKind::Pause(Box::new(Delay {
             until: Some(until),
             in_background: true,
@@ -249,7 +249,7 @@ impl Wait {
     }
 
     /// The progress that the terminal shows below the output.
-    pub fn text(&self, columns: u16) -> String {
+    pub(crate) fn text(&self, columns: u16) -> String {
         match &self.0 {
             WaitKind::Convergence(wait) => wait.text(columns),
             WaitKind::Roots(wait) => wait.text(columns),
@@ -265,7 +265,7 @@ impl Wait {
     }
 
     /// The progress at a given time, with the seconds that the client counts down.
-    pub fn text_at(&self, columns: u16, now: SimTime) -> String {
+    pub(crate) fn text_at(&self, columns: u16, now: SimTime) -> String {
         match &self.0 {
             WaitKind::Convergence(wait) => wait.at(now).text(columns),
             _ => self.text(columns),
@@ -274,7 +274,7 @@ impl Wait {
 
     /// The service that it waits for: only a change of this service, or of something other than a
     /// service or task, can end the wait. `None` if any change can.
-    pub fn service(&self) -> Option<ServiceId> {
+    pub(crate) fn service(&self) -> Option<ServiceId> {
         match &self.0 {
             WaitKind::Convergence(wait) => Some(wait.service),
             _ => None,
@@ -283,7 +283,7 @@ impl Wait {
 
     /// Whether the command waits for a condition. Other waits end at a known time, or run until
     /// they are interrupted.
-    pub fn hopes(&self) -> bool {
+    pub(crate) fn hopes(&self) -> bool {
         matches!(
             self.0,
             WaitKind::Convergence(_) | WaitKind::Gone(_) | WaitKind::Roots(_)
@@ -291,7 +291,7 @@ impl Wait {
     }
 
     /// The final output since the last call.
-    pub fn take_printed(&mut self) -> String {
+    pub(crate) fn take_printed(&mut self) -> String {
         match &mut self.0 {
             WaitKind::Convergence(_)
             | WaitKind::Pause(_)
@@ -307,7 +307,7 @@ impl Wait {
     }
 
     /// Ctrl-C ends the wait, not the operation. Returns the exit code.
-    pub fn interrupt(&mut self) -> u8 {
+    pub(crate) fn interrupt(&mut self) -> u8 {
         match &mut self.0 {
             WaitKind::Convergence(wait) => {
                 wait.interrupt();
@@ -334,7 +334,7 @@ impl Wait {
     }
 
     /// Looks at the swarm, and says whether the wait is over or when to look again.
-    pub fn poll(&mut self, swarm: &mut Swarm) -> WaitStep {
+    pub(crate) fn poll(&mut self, swarm: &mut Swarm) -> WaitStep {
         match &mut self.0 {
             WaitKind::Fetch(program) => program.poll(swarm),
             WaitKind::Ping(ping) => ping.poll(swarm),

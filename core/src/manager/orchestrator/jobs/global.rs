@@ -47,14 +47,9 @@ fn matching_nodes(context: &Context, service: &Service) -> Nodes {
 }
 
 /// Creates missing tasks, replaces failed ones, removes those of earlier iterations, and shuts down
-/// those on DOWN or drained nodes.
-pub fn reconcile(context: &mut Context, restart: &mut RestartSupervisor, service: &Service) {
-    reconcile_with(context, restart, service, 0);
-}
-
-/// Reconciles a job like [`reconcile`]. As upstream, the leader still runs `stale_count`
-/// orchestrators from its earlier terms, and each may create the missing tasks once more.
-pub(super) fn reconcile_with(
+/// those on DOWN or drained nodes. As upstream, the leader still runs `stale_count` orchestrators
+/// from its earlier terms, and each may create the missing tasks once more.
+pub(super) fn reconcile(
     context: &mut Context,
     restart: &mut RestartSupervisor,
     service: &Service,
@@ -138,7 +133,7 @@ impl GlobalJobTasks {
 
 /// Shuts down a task on a DOWN or drained node when a leader starts. This includes completed tasks,
 /// so the node runs the job again when it is back.
-pub fn shut_down_if_misplaced(tx: &mut Transaction<'_>, task: &Task) {
+pub(crate) fn shut_down_if_misplaced(tx: &mut Transaction<'_>, task: &Task) {
     let node = task.node_id.and_then(|node| tx.store().node(node));
     if task.is_wanted() && is_invalid_node(node) {
         shut_down(tx, task.id);

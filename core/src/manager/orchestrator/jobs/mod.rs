@@ -11,8 +11,8 @@
 //! slots that never ends. Slots are numbered from 0. A manager that loses the leadership does not
 //! stop this orchestrator, so it has two when it leads again, and both create the missing tasks.
 
-pub mod global;
-pub mod replicated;
+pub(crate) mod global;
+pub(crate) mod replicated;
 
 use super::restart::RestartSupervisor;
 use super::service::remove_tasks_of_service;
@@ -82,7 +82,7 @@ impl JobsOrchestrator {
 
     /// Handles a change in the store.
     #[inline]
-    pub fn on_change(&mut self, context: &mut Context, change: &Change) {
+    pub(crate) fn on_change(&mut self, context: &mut Context, change: &Change) {
         self.restart.on_change(context, change);
         match change {
             Change::Service(delta) if delta.object().spec.mode.is_job() => {
@@ -131,7 +131,7 @@ impl JobsOrchestrator {
                 }
 
                 // Upstream only logs the error.
-                let _ = replicated::reconcile_with(
+                let _ = replicated::reconcile(
                     context,
                     &mut self.restart,
                     &service,
@@ -145,7 +145,7 @@ impl JobsOrchestrator {
                 }
             }
             ServiceMode::GlobalJob => {
-                global::reconcile_with(context, &mut self.restart, &service, self.stale_count);
+                global::reconcile(context, &mut self.restart, &service, self.stale_count);
             }
             ServiceMode::Replicated { .. } | ServiceMode::Global => {}
         }

@@ -31,26 +31,9 @@ impl fmt::Display for Underflow {
 }
 
 /// Creates missing tasks, replaces failed ones and removes those of earlier iterations.
+/// As upstream, the leader still runs `stale_count` orchestrators from its earlier terms, and each
+/// may create the missing tasks once more.
 pub fn reconcile(
-    context: &mut Context,
-    restart: &mut RestartSupervisor,
-    service: &Service,
-    max_concurrent: u64,
-    total_completions: u64,
-) -> Result<(), Underflow> {
-    reconcile_with(
-        context,
-        restart,
-        service,
-        max_concurrent,
-        total_completions,
-        0,
-    )
-}
-
-/// Reconciles a job like [`reconcile`]. As upstream, the leader still runs `stale_count`
-/// orchestrators from its earlier terms, and each may create the missing tasks once more.
-pub(super) fn reconcile_with(
     context: &mut Context,
     restart: &mut RestartSupervisor,
     service: &Service,

@@ -21,7 +21,7 @@ mod worker;
 
 use std::sync::Arc;
 
-pub use order::SlotOrder;
+pub(crate) use order::SlotOrder;
 pub(crate) use updater::UpdaterWork;
 
 use self::updater::Updater;
@@ -85,7 +85,7 @@ impl UpdateSupervisor {
     }
 
     /// The new tasks that a running update waits for. None if the service is not being updated.
-    pub fn awaited(&self, service: ServiceId) -> Option<Vec<TaskId>> {
+    pub(crate) fn awaited(&self, service: ServiceId) -> Option<Vec<TaskId>> {
         let updater = self.updaters.get(&service)?;
         Some(updater.awaited().collect())
     }
@@ -110,7 +110,7 @@ impl UpdateSupervisor {
     }
 
     /// Handles a transaction: counts failures first, then lets workers continue.
-    pub fn on_commit(
+    pub(crate) fn on_commit(
         &mut self,
         context: &mut Context,
         restart: &mut RestartSupervisor,
@@ -170,7 +170,7 @@ impl UpdateSupervisor {
     }
 
     /// Handles the end of a worker's delay between slots.
-    pub fn on_delay_over(
+    pub(crate) fn on_delay_over(
         &mut self,
         context: &mut Context,
         restart: &mut RestartSupervisor,
@@ -185,7 +185,7 @@ impl UpdateSupervisor {
     }
 
     /// Handles the end of the monitoring period.
-    pub fn on_monitor_over(&mut self, context: &mut Context, service: ServiceId) {
+    pub(crate) fn on_monitor_over(&mut self, context: &mut Context, service: ServiceId) {
         // Removed first, because completing the update writes to the service, which may start the
         // next one.
         if let Some(updater) = self.updaters.remove(&service) {

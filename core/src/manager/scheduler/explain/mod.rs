@@ -10,8 +10,8 @@
 mod contest;
 mod reason;
 mod recorder;
-pub mod remedy;
-pub mod text;
+pub(crate) mod remedy;
+pub(crate) mod text;
 
 use serde::Serialize;
 

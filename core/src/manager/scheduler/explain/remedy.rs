@@ -55,7 +55,7 @@ impl Remedy {
 }
 
 /// Finds the smallest changes that let a task run on a given node, or on any.
-pub fn find(
+pub(crate) fn find(
     task: &Arc<Task>,
     view: &SchedulerView,
     ids: &IdTexts,
@@ -138,7 +138,7 @@ fn mismatches(
 }
 
 /// Whether a given node, or any, lacks nothing for a task but what other tasks hold there.
-pub fn fits_without_others(
+pub(crate) fn fits_without_others(
     task: &Task,
     view: &SchedulerView,
     ids: &IdTexts,

@@ -3,20 +3,12 @@
 use std::fmt::Write as _;
 
 use super::{Explanation, NodeReport, PlacementReason, PlacementRule, PlacementVerdict, Ranked};
-use crate::manager::scheduler::placement::Turn;
-use crate::state::message::{Message, placement as message};
 
 /// Maximum number of nodes listed; the rest is counted.
 const LINE_COUNT_MAX: usize = 40;
 
-/// Renders an explanation, which has the evidence of a decision but not its reason. `name` is the
-/// display name of the task.
-pub fn render(explanation: &Explanation, name: &str) -> String {
-    render_with(explanation, None, name)
-}
-
 /// Renders a decision: first its reason, and then the evidence.
-pub(crate) fn render_with(
+pub(crate) fn render(
     explanation: &Explanation,
     reason: Option<&PlacementReason>,
     name: &str,
@@ -80,18 +72,6 @@ fn hostname_width(explanation: &Explanation) -> usize {
 fn write_omitted_nodes(out: &mut String, count: usize) {
     if count > LINE_COUNT_MAX {
         let _ = writeln!(out, "  ... and {} nodes more", count - LINE_COUNT_MAX);
-    }
-}
-
-/// Describes a step of the scheduler's loop over the nodes of one group. [`PlacementReason`] has
-/// the reason for a decision.
-pub fn why(turn: Turn) -> Message {
-    match turn {
-        Turn::Best => message::best(),
-        Turn::NextIsBetter => message::became_better(),
-        Turn::Stay => message::still_best(),
-        Turn::InTurn => message::in_turn(),
-        Turn::OthersAreFull => message::others_are_full(),
     }
 }
 

@@ -3,7 +3,7 @@
 macro_rules! filters {
     ($($kind:ident = $filter:ty,)+) => {
         /// The number of filters.
-        pub const FILTER_COUNT: usize = [$(stringify!($kind)),+].len();
+        pub(crate) const FILTER_COUNT: usize = [$(stringify!($kind)),+].len();
 
         /// All filters, in pipeline order.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -60,7 +60,6 @@ macro_rules! filters {
         #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
         #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
         #[serde(untagged)]
-        #[expect(missing_docs, reason = "documented in the module's own file")]
         #[cfg_attr(feature = "schema", schemars(rename = "Finding"))]
         pub enum Mismatch {
             $($kind(<$filter as Filter>::Finding),)+
@@ -99,7 +98,6 @@ macro_rules! filters {
         #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
         #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
         #[serde(untagged)]
-        #[expect(missing_docs, reason = "documented in the module's own file")]
         pub enum AnyChange {
             $($kind(<$filter as Filter>::Change),)+
         }

@@ -32,8 +32,8 @@ use crate::base::ids::IdTexts;
 use crate::state::context::PendingReason;
 use crate::state::message::Message;
 use crate::state::model::Task;
-pub use trial::Trial;
-pub use {
+pub(crate) use trial::Trial;
+pub(crate) use {
     constraint::ConstraintFilter, host_port::HostPortFilter, max_replicas::MaxReplicasFilter,
     platform::PlatformFilter, plugin::PluginFilter, ready::ReadyFilter, resource::ResourceFilter,
     volumes::VolumesFilter,
@@ -166,7 +166,7 @@ pub trait Evidence {
 
 /// Ignores failed comparisons; used by the scheduler.
 #[derive(Debug)]
-pub struct Silent;
+pub(crate) struct Silent;
 
 impl Evidence for Silent {
     const WANTS_ALL: bool = false;
@@ -177,7 +177,7 @@ impl Evidence for Silent {
 
 /// Collects failed comparisons; used by explanations.
 #[derive(Debug, Default)]
-pub struct Mismatches(pub Vec<Mismatch>);
+pub(crate) struct Mismatches(pub Vec<Mismatch>);
 
 impl Evidence for Mismatches {
     const WANTS_ALL: bool = true;
@@ -228,7 +228,12 @@ impl Pipeline {
     /// Checks a node that has passed before in this round, and updates the counters. Only the
     /// filters that depend on other tasks run again.
     #[inline]
-    pub fn process_again(&mut self, view: &SchedulerView, info: &NodeInfo, ids: &IdTexts) -> bool {
+    pub(crate) fn process_again(
+        &mut self,
+        view: &SchedulerView,
+        info: &NodeInfo,
+        ids: &IdTexts,
+    ) -> bool {
         let context = FilterContext { view, info, ids };
         let failed = self
             .filters

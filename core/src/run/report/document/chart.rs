@@ -49,7 +49,7 @@ const SVG_WIDTH: u32 = NAME_WIDTH + PLOT_WIDTH;
 
 impl Chart {
     /// A chart of the available tasks of the services that lack some for a while.
-    pub fn of_uptime(services: &[ServiceUptime], from: SimTime, until: SimTime) -> Self {
+    pub(crate) fn of_uptime(services: &[ServiceUptime], from: SimTime, until: SimTime) -> Self {
         let services = services.iter().filter(|uptime| uptime.lowest.is_some());
         let lines = services.map(|uptime| ChartRow {
             name: uptime.service.clone(),

@@ -15,14 +15,14 @@ mod text;
 mod view;
 
 pub use annotations::annotations;
-pub use chart::{Chart, ChartRow};
+pub(crate) use chart::Chart;
 pub use html::html;
 pub use markdown::markdown;
 pub use short_names::ShortNames;
 pub(crate) use table::aligned;
 pub(crate) use text::write_parts;
 pub use text::{text, wrapped};
-pub use view::{DocumentView, ItemView, PartView};
+pub use view::DocumentView;
 
 /// Whether a result is good.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -6,7 +6,7 @@
 //! without a run come from `tools::rehearse::specs`.
 
 mod advice;
-pub mod causes;
+pub(crate) mod causes;
 mod detail;
 mod fix_plan;
 mod kind;
@@ -21,11 +21,12 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-pub(crate) use advice::trial_lines;
-pub use advice::{Advice, StackEdit, untested};
+pub use advice::untested;
+pub(crate) use advice::{Advice, StackEdit, trial_lines};
 pub(crate) use detail::FindingDetail;
 pub(crate) use fix_plan::{FixPlan, JointTest, PlannedFix, UnfixedFinding};
-pub use kind::{FindingKind, SubjectKind};
+pub use kind::FindingKind;
+pub(crate) use kind::SubjectKind;
 pub(crate) use network_waits::AddedDowntime;
 pub(crate) use observer::{SwarmObserver, outage_remedy, quorum_remedy, worst_first};
 pub use observer::{of, since};

@@ -40,7 +40,7 @@ pub fn lines(records: &[Record], store: &Store, scenario: &ParsedScenario) -> Ve
 }
 
 /// The lines of a run from record number `first` on, for the records that `is_reported` selects.
-pub fn lines_since(
+pub(crate) fn lines_since(
     records: &[Record],
     first: usize,
     is_reported: impl Fn(&Record) -> bool,

@@ -22,15 +22,16 @@ use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
 use crate::state::message::Message;
 
-pub use absence::TaskAbsence;
+pub(crate) use absence::TaskAbsence;
 pub use caveats::{assumptions, unplayed_parts};
 pub use history::PlacementEventKind;
-pub use names::{AnyExplanation, ask_about, ask_about_node, ask_about_service, explainable_names};
-pub use node::{NodeExplanation, NodeTenant};
-pub use service::{NodeTaskCount, PlacementEvent, ServiceExplanation};
+pub use names::{AnyExplanation, ask_about, explainable_names};
+pub(crate) use names::{ask_about_node, ask_about_service};
+pub use node::NodeExplanation;
+pub use service::{PlacementEvent, ServiceExplanation};
 pub(crate) use summary::PlacementHistory;
-pub use task::{TaskRemoval, Why, ask};
-pub use view::{AbsenceView, ExplanationView, PlacementEventView, TenantView};
+pub use task::{Why, ask};
+pub use view::ExplanationView;
 
 /// The text gives at most this many reasons why a node lacks a service.
 const ABSENCE_COUNT_MAX: usize = 5;

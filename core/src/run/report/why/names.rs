@@ -118,7 +118,10 @@ fn explain_as_task(
 }
 
 /// Explains where the tasks of a service are, and why.
-pub fn ask_about_service(run: &Simulation, name: &str) -> Result<ServiceExplanation, String> {
+pub(crate) fn ask_about_service(
+    run: &Simulation,
+    name: &str,
+) -> Result<ServiceExplanation, String> {
     let store = &run.swarm().kernel.store;
     match store.service_by_name(name) {
         Some(service) => ServiceExplanation::new(run, service),
@@ -132,7 +135,7 @@ pub fn ask_about_service(run: &Simulation, name: &str) -> Result<ServiceExplanat
 }
 
 /// Explains what runs on a node, and why the other services have no task there.
-pub fn ask_about_node(run: &Simulation, name: &str) -> Result<NodeExplanation, String> {
+pub(crate) fn ask_about_node(run: &Simulation, name: &str) -> Result<NodeExplanation, String> {
     let store = &run.swarm().kernel.store;
     match find_node(store, name) {
         Some(node) => Ok(NodeExplanation::new(run, node)),

@@ -111,7 +111,7 @@ fn explain(simulation: &Simulation, task: &Task) -> Why {
         .map(|record| record.masked(&context.mask).into_owned())
         .collect();
     let hidden_cause = |task: &Task| swarm.task_ends.hidden_cause(task);
-    why.life = life::with_hidden_causes(&masked, task.id, &context.ids, &hidden_cause);
+    why.life = life::of(&masked, task.id, &context.ids, &hidden_cause);
 
     if let Some((decided_at, decision)) = simulation.decision(task.id) {
         why.decided_at_ns = Some(decided_at);
@@ -296,11 +296,7 @@ fn write_decision(out: &mut String, why: &Why) {
 
     if let (Some(at), Some(explanation)) = (why.decided_at_ns, &why.explanation) {
         let _ = writeln!(out, "At {at}:");
-        out.push_str(&text::render_with(
-            explanation,
-            why.reason.as_ref(),
-            &why.name,
-        ));
+        out.push_str(&text::render(explanation, why.reason.as_ref(), &why.name));
     } else if is_pending {
         let _ = writeln!(
             out,

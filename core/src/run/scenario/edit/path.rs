@@ -49,7 +49,6 @@ impl ParsedScenario {
 
             let source = with_same_action.or(at_same_index);
             step.span = source.map(|it| it.span).unwrap_or_default();
-            step.place = source.map(|it| it.place).unwrap_or_default();
         }
 
         for (expectation, source) in self.expectations.iter_mut().zip(&original.expectations) {

@@ -14,7 +14,6 @@ use super::predicate::{Count, Reserved, Roles, TextMatch};
 use crate::base::diagnostic::Span;
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
-use crate::base::yaml::ScalarPlace;
 use crate::state::message::{CommandLine, Message, expect};
 use crate::state::model::{Availability, NodeState, TaskState, UpdateState};
 
@@ -22,8 +21,7 @@ pub(super) use file::{ExpectFile, entry_from_file, from_file, to_file};
 pub use grouping::NodeGrouping;
 pub(crate) use grouping::engine_labels;
 pub(crate) use load::{NodeLimits, Percent, ReservedShares};
-pub(crate) use placement::TaskTotals;
-pub use placement::{PlacementClaim, TolerantClaim};
+pub(crate) use placement::{PlacementClaim, TaskTotals, TolerantClaim};
 pub(crate) use selector::{Selector, SelectorIndex, SelectorTerm};
 
 /// An expectation.
@@ -41,8 +39,6 @@ pub struct Expectation {
     pub goal: Translated,
     /// The expectation's position in the file.
     pub span: Span,
-    /// The position of its subject (the name or the command), for errors found during the run.
-    pub place: ScalarPlace,
 }
 
 /// When an expectation is evaluated.
@@ -162,7 +158,7 @@ impl TrafficClaim {
     }
 
     /// The expected percentiles with their names, in thousandths.
-    pub fn percentiles(&self) -> [(&'static str, u64, Option<Duration>); 3] {
+    pub(crate) fn percentiles(&self) -> [(&'static str, u64, Option<Duration>); 3] {
         [
             ("p50", 500, self.p50),
             ("p95", 950, self.p95),

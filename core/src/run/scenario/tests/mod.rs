@@ -10,7 +10,6 @@ use proptest::prelude::*;
 
 use super::{ParsedScenario, ScenarioFile};
 use crate::base::diagnostic::Span;
-use crate::base::yaml::ScalarPlace;
 
 #[expect(clippy::needless_pass_by_value, reason = "built by `expect!`")]
 fn check(text: &str, want: Expect) {
@@ -49,10 +48,10 @@ fn without_places(mut scenario: ParsedScenario) -> ParsedScenario {
         node.span = Span::default();
     }
     for step in &mut scenario.steps {
-        (step.span, step.place) = (Span::default(), ScalarPlace::default());
+        step.span = Span::default();
     }
     for expectation in &mut scenario.expectations {
-        (expectation.span, expectation.place) = (Span::default(), ScalarPlace::default());
+        expectation.span = Span::default();
     }
     scenario
 }

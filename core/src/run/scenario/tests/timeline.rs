@@ -5,7 +5,6 @@
 use expect_test::expect;
 
 use super::check;
-use crate::base::diagnostic::SourceText;
 use crate::run::scenario::{Action, ParsedScenario};
 
 #[test]
@@ -245,19 +244,4 @@ expect:
 
         "#]],
     );
-}
-
-#[test]
-fn lines_of_steps_can_be_pointed_into() {
-    let text = "cluster: {managers: 1}\nsteps:\n  - run: |-\n      docker service create \\\n        \
-                --nmae web nginx\n";
-    let (scenario, _) = ParsedScenario::parse(text).expect("a valid scenario");
-    let step = &scenario.steps[0];
-    let Action::Run { line, .. } = &step.action else {
-        panic!("{step:?}");
-    };
-    let at = line.find("--nmae").expect("the flag");
-    let span = step.place.locate(&SourceText::new(text), at, at + 6);
-    assert_eq!((span.line, span.column), (5, 9));
-    assert_eq!(&text[span.range()], "--nmae");
 }

@@ -43,7 +43,7 @@ use crate::swarm::Swarm;
 pub(super) use account::BudgetUsage;
 use origins::RefusalCause;
 use pending_calls::{LostCall, PendingCall};
-pub use scripts::ContainerShell;
+pub(crate) use scripts::ContainerShell;
 use scripts::RunningScript;
 pub(crate) use swarm_directory::{SWARM_DIRECTORY, names_swarm_directory};
 pub(crate) use terminals::LiveOutput;
@@ -65,7 +65,7 @@ const NO_ENGINE: &str = "Cannot connect to the Docker daemon at unix:///var/run/
 
 /// A swarm and the scenario running on it.
 #[derive(Clone, Debug)]
-pub struct Stage {
+pub(crate) struct Stage {
     pub(super) swarm: Swarm,
     steps: Arc<[StagedStep]>,
     /// Steps added later. Their numbers continue those of the scenario.
@@ -166,12 +166,12 @@ impl Stage {
     }
 
     /// The swarm.
-    pub fn swarm(&self) -> &Swarm {
+    pub(crate) fn swarm(&self) -> &Swarm {
         &self.swarm
     }
 
     /// The results of the expectations so far.
-    pub fn judgements(&self) -> &[Judgement] {
+    pub(crate) fn judgements(&self) -> &[Judgement] {
         self.expectations.judgements()
     }
 

@@ -15,17 +15,15 @@ mod request;
 mod situation;
 mod update;
 
-pub use conditions::{ConditionSight, TaskCondition};
-pub use control_loop::{
-    ControlLoop, HeartbeatState, NodeHeartbeat, ReplicaSlot, ReplicaSlotState, ServiceSlots,
-};
-pub use hosts::{NetworkMember, NetworkSight, StandaloneSight, VolumeSight};
-pub use memory::{ContainerMemory, MemoryKill, MemorySight, ReservationSight};
-pub use quorum::{ElectionTimeout, QuorumSight, QuorumState, VoterRole, VoterSight};
-pub use registries::{ImageSight, RegistrySight};
-pub use request::{BackendSight, DeadEndSight, RequestEnd, RequestSight};
-pub use situation::RunningTimer;
-pub use update::{TaskVersion, UpdateSight, UpdateWait, UpdateWaitKind};
+pub(crate) use conditions::ConditionSight;
+pub use control_loop::{ControlLoop, HeartbeatState, ReplicaSlotState};
+pub(crate) use hosts::{NetworkSight, StandaloneSight, VolumeSight};
+pub(crate) use memory::{MemorySight, ReservationSight};
+pub(crate) use quorum::{QuorumSight, QuorumState, VoterSight};
+pub(crate) use registries::RegistrySight;
+pub(crate) use request::{DeadEndSight, RequestSight};
+pub(crate) use situation::RunningTimer;
+pub(crate) use update::UpdateSight;
 
 use serde::Serialize;
 

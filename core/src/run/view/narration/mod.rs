@@ -12,8 +12,9 @@ mod wires;
 
 use serde::Serialize;
 
-pub use elections::VoteTally;
-pub use wires::{WireMessage, WireMessageKind};
+pub(crate) use elections::VoteTally;
+pub(crate) use wires::WireMessage;
+pub use wires::WireMessageKind;
 
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::run::cause::triggers::TriggerKind;

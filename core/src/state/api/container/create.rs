@@ -16,7 +16,7 @@ use crate::state::model::{self, Labels, PortConfig, PortProtocol, PublishMode};
 
 /// Settings of the kernel that are stored and shown but have no effect: the key in `HostConfig`,
 /// the flag of `docker run` if the simulated client supports one, and the default as JSON.
-pub const INERT_SETTINGS: &[(&str, &str, &str)] = &[
+pub(crate) const INERT_SETTINGS: &[(&str, &str, &str)] = &[
     ("BlkioDeviceReadBps", "", "null"),
     ("BlkioDeviceReadIOps", "", "null"),
     ("BlkioDeviceWriteBps", "", "null"),
@@ -165,7 +165,7 @@ pub struct HostConfig {
 }
 
 /// Host ports by container port, such as `80/tcp`.
-pub type PortMap = BTreeMap<String, Option<Vec<PortBinding>>>;
+pub(crate) type PortMap = BTreeMap<String, Option<Vec<PortBinding>>>;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
@@ -207,12 +207,12 @@ fn words<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>, D::E
 }
 
 /// The key of a port in a [`PortMap`].
-pub fn port_key(port: u32, protocol: PortProtocol) -> String {
+pub(crate) fn port_key(port: u32, protocol: PortProtocol) -> String {
     format!("{port}/{protocol}")
 }
 
 /// Parses the key of a [`PortMap`]. The protocol is optional.
-pub fn parse_port_key(key: &str) -> Option<(u32, PortProtocol)> {
+pub(crate) fn parse_port_key(key: &str) -> Option<(u32, PortProtocol)> {
     let (port, protocol) = key.split_once('/').unwrap_or((key, "tcp"));
     let port: u16 = port.parse().ok()?;
     Some((port.into(), PortProtocol::parse(protocol)?))
@@ -240,7 +240,7 @@ impl HostConfig {
     }
 
     /// Sets what is unset to the engine's default.
-    pub fn fill_in_defaults(&mut self) {
+    pub(crate) fn fill_in_defaults(&mut self) {
         if self.log_config.driver.is_empty() {
             "json-file".clone_into(&mut self.log_config.driver);
         }
@@ -291,7 +291,7 @@ impl ContainerSettings {
 
     /// The settings with which an agent creates the container of a task (moby
     /// `daemon/cluster/executor/container/container.go`). The grace period is not among them.
-    pub fn of_task(task: &model::TaskSpec, ports: &[PortConfig]) -> Self {
+    pub(crate) fn of_task(task: &model::TaskSpec, ports: &[PortConfig]) -> Self {
         Self {
             config: container_config_of_task(&task.container),
             host: host_config_of_task(task, ports),
@@ -300,7 +300,7 @@ impl ContainerSettings {
     }
 
     /// The spec that describes the same process. Of the mounts, it has only `HostConfig.Mounts`.
-    pub fn to_model(&self) -> model::TaskSpec {
+    pub(crate) fn to_model(&self) -> model::TaskSpec {
         let task = TaskSpec {
             container_spec: self.container_spec(),
             ..TaskSpec::default()
@@ -446,7 +446,7 @@ fn to_hosts_line(extra_host: &str) -> Option<String> {
 
 impl Limit {
     /// Converts a ulimit of the model to the form of the API.
-    pub fn of_ulimit(limit: &model::Ulimit) -> Self {
+    pub(crate) fn of_ulimit(limit: &model::Ulimit) -> Self {
         Self {
             name: limit.name.clone(),
             hard: limit.hard,

@@ -1,13 +1,13 @@
 //! Containers as an engine lists and inspects them (moby `api/types/container`).
 //!
 //! Fields that a simulated engine has no value for have the defaults of a fresh installation.
-#![expect(missing_docs, reason = "the fields are those of the Docker API")]
 
 mod create;
 
-pub use create::{
-    ContainerConfig, ContainerRestart, ContainerSettings, HostConfig, INERT_SETTINGS, LogConfig,
-    PortBinding, PortMap, parse_port_key, port_key,
+pub use create::ContainerConfig;
+pub(crate) use create::{
+    ContainerRestart, ContainerSettings, HostConfig, INERT_SETTINGS, LogConfig, PortBinding,
+    PortMap, parse_port_key, port_key,
 };
 
 use serde::{Deserialize, Serialize};
@@ -19,12 +19,12 @@ use crate::base::time::SimTime;
 use crate::state::model::{Cidr, Labels, PortProtocol};
 
 /// The networks of a container by name.
-pub type Networks = BTreeMap<String, EndpointSettings>;
+pub(crate) type Networks = BTreeMap<String, EndpointSettings>;
 
 /// An entry of `GET /containers/json`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct ContainerSummary {
+pub(crate) struct ContainerSummary {
     pub id: String,
     pub names: Vec<String>,
     pub image: String,
@@ -44,7 +44,7 @@ pub struct ContainerSummary {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct PortSummary {
+pub(crate) struct PortSummary {
     #[serde(rename = "IP", skip_serializing_if = "Option::is_none")]
     pub ip: Option<String>,
     pub private_port: u32,
@@ -56,7 +56,7 @@ pub struct PortSummary {
 
 impl PortSummary {
     /// `ADDRESS:PORT` on the machine, if the port is published.
-    pub fn host_address(&self) -> Option<String> {
+    pub(crate) fn host_address(&self) -> Option<String> {
         let ip = self.ip.as_ref()?;
         let port = self.public_port;
         Some(if ip.contains(':') {
@@ -69,13 +69,13 @@ impl PortSummary {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct HostSummary {
+pub(crate) struct HostSummary {
     pub network_mode: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct NetworkSummary {
+pub(crate) struct NetworkSummary {
     pub networks: Networks,
 }
 
@@ -140,7 +140,7 @@ impl EndpointSettings {
     }
 
     /// Sets the IP address of the endpoint, and derives a MAC address from it unless there is one.
-    pub fn set_address(&mut self, address: Cidr) {
+    pub(crate) fn set_address(&mut self, address: Cidr) {
         self.ip_address = address.address.to_string();
         self.ip_prefix_len = address.prefix_bits;
         if self.mac_address.is_empty() {
@@ -152,7 +152,7 @@ impl EndpointSettings {
 /// A mount of a container.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct MountPoint {
+pub(crate) struct MountPoint {
     #[serde(rename = "Type")]
     pub kind: crate::state::model::MountType,
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -170,7 +170,7 @@ pub struct MountPoint {
 /// A container as `docker inspect` shows it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Container {
+pub(crate) struct Container {
     pub id: String,
     #[serde(serialize_with = "rfc3339")]
     pub created: SimTime,
@@ -193,7 +193,7 @@ pub struct Container {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 #[expect(clippy::struct_excessive_bools, reason = "the Docker API has them")]
-pub struct ContainerState {
+pub(crate) struct ContainerState {
     pub status: &'static str,
     pub running: bool,
     pub paused: bool,
@@ -214,7 +214,7 @@ pub struct ContainerState {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct Health {
+pub(crate) struct Health {
     pub status: &'static str,
     /// The number of retries if the container is unhealthy, and 0 otherwise.
     pub failing_streak: u64,
@@ -224,7 +224,7 @@ pub struct Health {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
-pub struct NetworkSettings {
+pub(crate) struct NetworkSettings {
     /// The network namespace of the container, while it runs.
     #[serde(rename = "SandboxID")]
     pub sandbox_id: String,

@@ -1,16 +1,15 @@
 //! The messages that a release has written and that this version no longer writes. They are only
 //! read, so that stored results still open, and their codes cannot get another meaning.
 
-#![expect(
-    dead_code,
-    unreachable_pub,
-    reason = "`messages!` declares public functions"
-)]
+#![expect(dead_code, reason = "`messages!` declares a function for each")]
 
 mod answer;
 mod check;
+mod compare;
 mod experiment;
 mod narration;
+mod placement;
+mod risk;
 
 use super::CatalogueEntry;
 
@@ -18,8 +17,11 @@ pub(super) fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
     [
         answer::CATALOG,
         check::CATALOG,
+        compare::CATALOG,
         experiment::CATALOG,
         narration::CATALOG,
+        placement::CATALOG,
+        risk::CATALOG,
     ]
     .into_iter()
     .flatten()

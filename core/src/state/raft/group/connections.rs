@@ -100,7 +100,7 @@ impl Group {
     }
 
     /// The nodes of the members whose connection to this one broke while it was running.
-    pub fn half_open_at(&self, id: MemberId) -> impl Iterator<Item = NodeId> {
+    pub(crate) fn half_open_at(&self, id: MemberId) -> impl Iterator<Item = NodeId> {
         self.broken
             .iter()
             .filter(move |((_, to), connection)| *to == id && connection.is_half_open)

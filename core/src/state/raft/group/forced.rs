@@ -25,7 +25,7 @@ impl Group {
 
     /// Restarts the process on a node as the only member (`--force-new-cluster`). The other members
     /// are removed, and learn of it when they contact it.
-    pub fn force_new_cluster(
+    pub(crate) fn force_new_cluster(
         &mut self,
         host: NodeId,
         surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
@@ -60,7 +60,7 @@ impl Group {
     }
 
     /// A member is told by a forced cluster that it was removed, and stops.
-    pub fn expel(
+    pub(crate) fn expel(
         &mut self,
         id: MemberId,
         surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
@@ -77,14 +77,14 @@ impl Group {
     }
 
     /// Whether a manager is running on a node.
-    pub fn runs_on(&self, host: NodeId) -> bool {
+    pub(crate) fn runs_on(&self, host: NodeId) -> bool {
         self.seats
             .values()
             .any(|seat| seat.host == host && seat.process == ProcessState::Runs)
     }
 
     /// Whether enough members have a process to elect a leader.
-    pub fn has_running_majority(&self) -> bool {
+    pub(crate) fn has_running_majority(&self) -> bool {
         let running = || {
             self.seats
                 .values()
@@ -95,7 +95,7 @@ impl Group {
 
     /// Whether the other members can continue without this one: those that cannot be reached from
     /// it are a majority.
-    pub fn goes_on_without(&self, id: MemberId, network: &HostNetwork) -> bool {
+    pub(crate) fn goes_on_without(&self, id: MemberId, network: &HostNetwork) -> bool {
         let Some(seat) = self.seats.get(&id) else {
             return false;
         };

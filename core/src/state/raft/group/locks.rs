@@ -43,7 +43,7 @@ impl Group {
     }
 
     /// The key that the manager on a node is waiting for.
-    pub fn awaited_key(&self, host: NodeId) -> Option<SecretNumber> {
+    pub(crate) fn awaited_key(&self, host: NodeId) -> Option<SecretNumber> {
         let seat = self.member_on(host).and_then(|id| self.seats.get(&id))?;
         if seat.is_locked { seat.lock } else { None }
     }
@@ -58,7 +58,7 @@ impl Group {
 
 impl super::Seat {
     /// Whether its engine is waiting for the unlock key.
-    pub fn is_locked(&self) -> bool {
+    pub(crate) fn is_locked(&self) -> bool {
         self.is_locked
     }
 }

@@ -259,14 +259,14 @@ impl Group {
     }
 
     /// The member on a node, if it is part of the leader's configuration.
-    pub fn membership_of(&self, host: NodeId) -> Option<MemberId> {
+    pub(crate) fn membership_of(&self, host: NodeId) -> Option<MemberId> {
         let id = self.member_on(host)?;
         let leader = self.leader().and_then(|leader| self.seats.get(&leader))?;
         leader.member.voters.contains(&id).then_some(id)
     }
 
     /// Whether a node is part of the leader's configuration.
-    pub fn is_member(&self, host: NodeId) -> bool {
+    pub(crate) fn is_member(&self, host: NodeId) -> bool {
         self.membership_of(host).is_some()
     }
 
@@ -307,7 +307,7 @@ impl Group {
     }
 
     /// Whether a write of this leader will commit: a quorum is connected.
-    pub fn has_majority(&self, id: MemberId) -> bool {
+    pub(crate) fn has_majority(&self, id: MemberId) -> bool {
         let seat = self.seats.get(&id);
         seat.is_some_and(|seat| {
             seat.can_propose() && seat.member.is_majority(seat.contacts.len() + 1)
@@ -315,7 +315,7 @@ impl Group {
     }
 
     /// The extra time that slow links add to a commit.
-    pub fn commit_ns(&self, id: MemberId, network: &HostNetwork) -> u64 {
+    pub(crate) fn commit_ns(&self, id: MemberId, network: &HostNetwork) -> u64 {
         let Some(seat) = self.seats.get(&id) else {
             return 0;
         };
@@ -712,7 +712,7 @@ impl Seat {
     }
 
     /// For a leader: whether another member answers it.
-    pub fn hears_from(&self, other: MemberId) -> bool {
+    pub(crate) fn hears_from(&self, other: MemberId) -> bool {
         self.contacts.contains(&other)
     }
 

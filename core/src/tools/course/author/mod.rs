@@ -114,7 +114,6 @@ fn at_end(claim: Claim, why: &str) -> Expectation {
         translations: translated(why),
         goal: Translated::default(),
         span: <_>::default(),
-        place: <_>::default(),
     }
 }
 

@@ -18,7 +18,7 @@ use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::finding::{RatedFinding, SwarmFinding};
-use crate::run::report::problems::{Problem, ProblemSeverity};
+use crate::run::report::problems::Problem;
 use crate::run::report::verdict::never_placed;
 use crate::run::report::verdict::{self, Assumption};
 use crate::run::scenario::{Expectation, ParsedScenario, Step};
@@ -146,7 +146,7 @@ impl CheckMoments {
 
 /// The indexes of the requirements that a run violates, each with the effect. For a run with
 /// several faults, only violations that need all of them count.
-pub type Violations = Vec<(usize, Cost)>;
+pub(crate) type Violations = Vec<(usize, Cost)>;
 
 /// The result of injecting the faults of one [`Case`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -541,15 +541,6 @@ impl Check {
         &self.cases
     }
 
-    /// Returns the problems of the scenario that fail the check even without a fault. A command
-    /// that the cluster refuses does not count.
-    pub fn failing_problems(&self) -> impl Iterator<Item = &Problem> {
-        self.problems.iter().filter(|problem| {
-            let is_step = matches!(problem, Problem::Line(_) | Problem::Fault(_));
-            !is_step || problem.severity() == ProblemSeverity::Error
-        })
-    }
-
     /// Returns the verdict on the scenario without any fault. It also notes the requirements that
     /// no fault tests.
     pub fn verdict(&self) -> verdict::Verdict {
@@ -599,7 +590,7 @@ impl Check {
 
     /// The numbers of the cases in the order that is fastest for a [`CheckPlayer`]. The reboots
     /// come last.
-    pub fn play_order(&self) -> Vec<usize> {
+    pub(crate) fn play_order(&self) -> Vec<usize> {
         let mut order: Vec<usize> = (0..self.cases.len()).collect();
         order.order_by_key(|&number| {
             let case = &self.cases[number];

@@ -9,7 +9,6 @@ use super::check::Search;
 use super::client_groups::ClientGroups;
 use crate::base::diagnostic::{Diagnostics, Span};
 use crate::base::time::{MINUTE, SECOND, SimTime};
-use crate::base::yaml::ScalarPlace;
 use crate::node::proxy::ProxyRoutes;
 use crate::run::report::finding::RatedFinding;
 use crate::run::scenario::{
@@ -174,6 +173,5 @@ fn period_with_all_clients(scenario: &ParsedScenario) -> Option<Expectation> {
         goal: Translated::default(),
         translations: Translated::default(),
         span: Span::default(),
-        place: ScalarPlace::default(),
     })
 }

@@ -16,7 +16,6 @@ use crate::run::simulation::{
     Budget, ExpectationOutcome, Prepared, RunLimit, RunOptions, Simulation,
 };
 use crate::state::chance::Explorer;
-use crate::state::chance::Ties;
 use crate::state::model::Availability;
 use crate::tools::explore::requirements::baseline::{self, BaselineRun};
 use crate::tools::explore::requirements::moments::MomentLimits;

@@ -13,7 +13,8 @@ use crate::base::time::SimTime;
 use crate::run::scenario::Step;
 use crate::state::message::{AnyOf, Message};
 
-pub use crate::run::scenario::{FaultKind as Kind, FaultTarget as Target};
+pub use crate::run::scenario::FaultKind as Kind;
+pub(crate) use crate::run::scenario::FaultTarget as Target;
 
 /// A fault that lasts for a while.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

@@ -16,7 +16,6 @@ use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::{Diagnostics, Span};
 use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
-use crate::base::yaml::ScalarPlace;
 use crate::run::availability::running::{Availability, Point};
 use crate::run::report::finding::{
     FindingKind, RatedFinding, SwarmFinding, SwarmObserver, outage_remedy,
@@ -376,7 +375,6 @@ fn monitored(requirement: Requirement, when: When, claim: Claim) -> MonitoredReq
         goal: Translated::default(),
         translations: Translated::default(),
         span: Span::default(),
-        place: ScalarPlace::default(),
     };
     MonitoredRequirement {
         requirement,

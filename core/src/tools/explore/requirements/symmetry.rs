@@ -13,7 +13,6 @@ use crate::run::scenario::{Action, Claim, NodeSetup, ParsedScenario, PlacementCl
 use crate::run::simulation::RunOptions;
 use crate::shell::{Call, Line, UNKNOWN};
 use crate::state::chance::Symmetry;
-use crate::state::chance::Ties;
 use crate::state::constraint::Constraint;
 use crate::state::facts::{digest, digest_all};
 use crate::state::model::{Availability, Node, NodeRole};

@@ -11,7 +11,7 @@ mod service;
 mod snapshot;
 
 use super::tags::split_digest;
-use crate::base::collections::{CollectTree as _, FlatMap, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose::LABEL_IMAGE;
 use crate::run::scenario::{

@@ -26,7 +26,7 @@ pub use fact::OutcomeFact;
 pub(super) use fact::{FactKey, FactSeverity, MaybeFact, counts_tasks, is_same_outcome_kind};
 pub(super) use harm::FactHarm;
 pub use outcome::{RunOutcome, ShownRun, VariantOutcome};
-pub use periods::RunPeriod;
+pub(crate) use periods::RunPeriod;
 pub(super) use ranges::{range, span_of};
 pub(super) use runs::{ExperimentRuns, runs_of_variant};
 pub(super) use sentence::SubjectScope;

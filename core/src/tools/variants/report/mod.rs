@@ -10,6 +10,7 @@ mod document;
 mod result;
 mod telling;
 
-pub use board::{BoardAnswer, BoardFact, BoardHeadline, BoardRun, ExperimentBoard};
+pub use board::ExperimentBoard;
+pub(crate) use board::{BoardAnswer, BoardFact, BoardHeadline, BoardRun};
 pub(crate) use document::titled;
 pub use result::ExperimentResult;

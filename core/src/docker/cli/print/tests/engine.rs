@@ -5,10 +5,12 @@ use expect_test::expect;
 use super::output;
 use crate::base::go_template::capitalised;
 use crate::base::time::{DAY, SECOND};
+use crate::docker::cli::ClientRelease;
 use crate::docker::cli::print::{
     EngineInfo, ServerVersion, SwarmInfo, SwarmManagerInfo, binary_size, familiar_image, info,
-    natural, unresolved_image, version,
+    natural, unresolved_image, versions,
 };
+use crate::state::engine::ImageBackend;
 
 #[test]
 fn engines_introduce_themselves() {
@@ -35,7 +37,7 @@ fn engines_introduce_themselves() {
         }),
         ..EngineInfo::default()
     };
-    let outcome = info(&engine);
+    let outcome = info(&engine, None, ImageBackend::default());
     assert!(
         outcome.stdout.contains(&output("info-swarm")),
         "{}",
@@ -63,7 +65,10 @@ fn engines_introduce_themselves() {
           OS/Arch:          linux/amd64
           Experimental:     false
     "]]
-    .assert_eq(&version(&ServerVersion::default()));
+    .assert_eq(&versions(
+        ClientRelease::default(),
+        &ServerVersion::default(),
+    ));
 }
 
 #[test]

@@ -4,6 +4,7 @@ use serde_json::Value;
 
 use super::output;
 use crate::base::time::{EPOCH_UNIX_SECONDS, SECOND, SimTime};
+use crate::docker::cli::ClientRelease;
 use crate::docker::cli::print::{EngineEvent, EventFormat, event_line};
 
 /// Parses an event from a line of JSON.
@@ -29,10 +30,16 @@ fn events_are_told_in_two_forms() {
     for line in output("events").lines() {
         if line.starts_with('{') {
             let event = event.insert(read(line));
-            assert_eq!(event_line(event, &json), format!("{line}\n"));
+            assert_eq!(
+                event_line(ClientRelease::default(), event, &json),
+                format!("{line}\n")
+            );
         } else {
             let event = event.as_ref().expect("its JSON stands before it");
-            assert_eq!(event_line(event, &EventFormat::Text), format!("{line}\n"));
+            assert_eq!(
+                event_line(ClientRelease::default(), event, &EventFormat::Text),
+                format!("{line}\n")
+            );
         }
     }
 }

@@ -20,7 +20,7 @@ const FORM: &str = "application/x-www-form-urlencoded";
 /// A `curl` command for the socket of an engine.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub struct SocketCurl {
+pub(crate) struct SocketCurl {
     pub(in crate::docker) request: Arc<Request>,
     options: CurlOptions,
 }

@@ -246,10 +246,6 @@ pub(in crate::run::scenario) fn entry_from_file(
         translations: why,
         goal: file.goal.clone().unwrap_or_default(),
         span: tree.span(),
-        place: tree
-            .get(subject.key())
-            .and_then(NodeRef::scalar_place)
-            .unwrap_or_default(),
     })
 }
 

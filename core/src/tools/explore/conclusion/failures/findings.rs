@@ -34,7 +34,7 @@ use crate::tools::explore::requirements::requirement::{Cost, Requirement, why_no
 use crate::tools::explore::requirements::tolerance::{self, UntestedTolerance};
 
 /// The version of the JSON format of [`Findings`].
-pub const SCHEMA_VERSION: u32 = 1;
+pub(crate) const SCHEMA_VERSION: u32 = 1;
 /// The width of the findings as text.
 const TEXT_WIDTH: usize = 100;
 /// The caveat that a report adds if a search cuts the power of a zone. In reality the nodes come

@@ -19,8 +19,8 @@ use crate::state::message::check;
 use crate::state::message::finding::after_operations;
 use crate::tools::explore::conclusion::chains::{self, FindingOrigin};
 use crate::tools::explore::conclusion::counterexample::{Counterexample, FindingDetails};
+use crate::tools::explore::conclusion::leading_findings;
 use crate::tools::explore::conclusion::report::Extent;
-use crate::tools::explore::conclusion::{conclude_in_full, leading_findings};
 use crate::tools::explore::operations::batch::SequenceBatch;
 use crate::tools::explore::operations::left_out::{self, OmittedOperation};
 use crate::tools::explore::operations::play::SequenceResult;
@@ -31,7 +31,6 @@ use crate::tools::explore::requirements::coverage::{self, CoverageGap, SearchEvi
 use crate::tools::explore::requirements::rating;
 use crate::tools::explore::requirements::requirement::{Cost, Requirement, why_no_requirement};
 use crate::tools::explore::requirements::tolerance::{self, UntestedTolerance};
-use crate::tools::explore::scheduler::GoOn;
 
 /// About so many random runs are candidates for a likelier counterexample.
 const RANDOM_ALTERNATIVE_COUNT: usize = 10_000;
@@ -236,16 +235,6 @@ impl SequenceBatch {
     /// pass while results are missing.
     pub fn findings(&self, results: &[SequenceResult]) -> SequenceFindings {
         self.findings_for(results, Extent::FULL)
-    }
-
-    /// Returns the [`findings`](Self::findings), each with its [causes](Self::explain) and
-    /// [`remedy`](Self::remedy).
-    pub fn findings_with_remedies(
-        &self,
-        results: &[SequenceResult],
-        should_continue: GoOn<'_>,
-    ) -> SequenceFindings {
-        conclude_in_full(self, results, Some(should_continue))
     }
 
     /// Returns `results`, or the search tree's own results if it has more, since it runs short
