@@ -9,6 +9,7 @@ use std::io::{self, BufRead, ErrorKind, Read as _, Write as _};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
+use swarmlab_core::internal::encoding::{NotText, TextEncoding, decode_text};
 use swarmlab_core::internal::import::{may_hold_secrets, shows_credentials};
 use swarmlab_core::internal::mask::PlaceholderRequest;
 use swarmlab_core::scenario::ParsedScenario;
@@ -52,7 +53,7 @@ fn read_text(input: &mut dyn io::Read, bytes_max: u64) -> io::Result<Option<Stri
     if length as u64 > bytes_max {
         return Ok(None);
     }
-    text_of(bytes).map(Some)
+    text_of(&bytes).map(Some)
 }
 
 /// Reads a file without decoding it.
@@ -62,117 +63,51 @@ pub(crate) fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
 }
 
 /// The lines of a text that may still be growing, such as standard input.
-pub(crate) fn lines(mut input: impl BufRead) -> impl Iterator<Item = io::Result<String>> {
+pub(crate) fn lines(input: impl BufRead) -> impl Iterator<Item = io::Result<String>> {
+    let numbered = (1..).zip(unchecked_lines(input));
+    numbered.map(|(number, line)| text_of_line(&line?, number))
+}
+
+/// The lines of an input as bytes, which should be UTF-8. They have neither a line break nor a byte
+/// order mark.
+pub(crate) fn unchecked_lines(
+    mut input: impl BufRead,
+) -> impl Iterator<Item = io::Result<Vec<u8>>> {
     let start = input.fill_buf().unwrap_or_default();
-    let has_mark = start.starts_with(UTF8_MARK);
+    let (encoding, content) = TextEncoding::split_mark(start);
+    let mark_length = start.len() - content.len();
 
     let mut utf16_lines = Vec::new();
-    if Encoding::of(start) != Encoding::Utf8 {
+    if encoding == TextEncoding::Utf8 {
+        input.consume(mark_length);
+    } else {
         // A line in UTF-16 ends with two bytes, so such a text is read as a whole.
         let mut bytes = Vec::new();
-        match input.read_to_end(&mut bytes).and_then(|_| text_of(bytes)) {
-            Ok(text) => utf16_lines.extend(text.lines().map(|line| Ok(line.to_owned()))),
+        match input.read_to_end(&mut bytes).and_then(|_| text_of(&bytes)) {
+            Ok(text) => utf16_lines.extend(text.lines().map(|line| Ok(line.into()))),
             Err(error) => utf16_lines.push(Err(error)),
         }
-    } else if has_mark {
-        input.consume(UTF8_MARK.len());
     }
 
-    utf16_lines.into_iter().chain(input.lines())
+    let utf8_lines = input.split(b'\n').map(|line| {
+        let mut line = line?;
+        line.pop_if(|byte| *byte == b'\r');
+        Ok(line)
+    });
+    utf16_lines.into_iter().chain(utf8_lines)
 }
 
 pub(crate) const BYTE_ORDER_MARK: &str = "\u{feff}";
-/// The byte order mark in UTF-8.
-pub(crate) const UTF8_MARK: &[u8] = &[0xef, 0xbb, 0xbf];
 
-/// An encoding in which people and programs save text.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Encoding {
-    Utf8,
-    Utf16Little,
-    Utf16Big,
+/// Returns the text of a file.
+pub(crate) fn text_of(bytes: &[u8]) -> io::Result<String> {
+    decode_text(bytes).map_err(|why| io::Error::new(ErrorKind::InvalidData, why))
 }
 
-impl Encoding {
-    /// The encoding of a text by its first bytes. UTF-16 is recognized by its byte order mark, or
-    /// by the zero in its first character, since text starts with a character of ASCII here.
-    pub(crate) fn of(start: &[u8]) -> Self {
-        match start {
-            [0xff, 0xfe, ..] => Self::Utf16Little,
-            [0xfe, 0xff, ..] => Self::Utf16Big,
-            [first, 0, ..] if *first != 0 => Self::Utf16Little,
-            [0, second, ..] if *second != 0 => Self::Utf16Big,
-            _ => Self::Utf8,
-        }
-    }
-
-    /// The bytes of a text.
-    pub(crate) fn encode(self, text: &str) -> Vec<u8> {
-        match self {
-            Self::Utf8 => text.as_bytes().to_vec(),
-            Self::Utf16Little => text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
-            Self::Utf16Big => text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
-        }
-    }
-
-    /// Reads a line with its line break, as UTF-8. Returns it and how many bytes it has in the
-    /// input.
-    pub(crate) fn read_line(self, input: &mut impl BufRead) -> io::Result<(Vec<u8>, u64)> {
-        let to_unit: fn([u8; 2]) -> u16 = match self {
-            Self::Utf8 => {
-                let mut line = Vec::new();
-                let length = input.read_until(b'\n', &mut line)?;
-                return Ok((line, length as u64));
-            }
-            Self::Utf16Little => u16::from_le_bytes,
-            Self::Utf16Big => u16::from_be_bytes,
-        };
-
-        let mut units = Vec::new();
-        let mut pair = [0; 2];
-        while units.last() != Some(&u16::from(b'\n')) {
-            match input.read_exact(&mut pair) {
-                Ok(()) => units.push(to_unit(pair)),
-                Err(error) if error.kind() == ErrorKind::UnexpectedEof => break,
-                Err(error) => return Err(error),
-            }
-        }
-
-        let line = String::from_utf16_lossy(&units);
-        Ok((line.into_bytes(), 2 * units.len() as u64))
-    }
-}
-
-/// Decodes a text. Windows PowerShell redirects output to UTF-16 files, and some editors put a byte
-/// order mark in front of UTF-8.
-pub(crate) fn text_of(bytes: Vec<u8>) -> io::Result<String> {
-    let decoded = match Encoding::of(&bytes) {
-        Encoding::Utf16Little => decode_utf16(&bytes, u16::from_le_bytes),
-        Encoding::Utf16Big => decode_utf16(&bytes, u16::from_be_bytes),
-        Encoding::Utf8 => decode_utf8(bytes),
-    };
-    let text = decoded.map_err(|why| io::Error::new(ErrorKind::InvalidData, why))?;
-
-    Ok(match text.strip_prefix(BYTE_ORDER_MARK) {
-        Some(unmarked) => unmarked.to_owned(),
-        None => text,
-    })
-}
-
-fn decode_utf8(bytes: Vec<u8>) -> Result<String, String> {
-    String::from_utf8(bytes).map_err(|error| {
-        let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
-        let line = valid.split(|&byte| byte == b'\n').count();
-        format!("line {line} is not text in UTF-8: save the file as UTF-8")
-    })
-}
-
-fn decode_utf16(bytes: &[u8], to_unit: fn([u8; 2]) -> u16) -> Result<String, String> {
-    let units: Vec<u16> = bytes
-        .chunks_exact(2)
-        .map(|pair| to_unit([pair[0], pair[1]]))
-        .collect();
-    String::from_utf16(&units).map_err(|_| "the file is broken: it starts as UTF-16".to_owned())
+/// Returns the text of the line with this number.
+pub(crate) fn text_of_line(bytes: &[u8], line: usize) -> io::Result<String> {
+    decode_text(bytes)
+        .map_err(|why| io::Error::new(ErrorKind::InvalidData, NotText { line, ..why }))
 }
 
 /// Who may read a file that is written.
@@ -234,7 +169,7 @@ fn is_non_scenario_file(path: &Path) -> bool {
     if !is_file {
         return false;
     }
-    match std::fs::read(path).and_then(text_of) {
+    match std::fs::read(path).and_then(|bytes| text_of(&bytes)) {
         Ok(text) => !text.trim().is_empty() && ParsedScenario::parse(&text).is_err(),
         Err(_) => true,
     }

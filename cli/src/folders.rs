@@ -1,14 +1,12 @@
 //! Looks for stack files in a folder, and keeps a list of all that it could not look at.
 
-use std::borrow::Cow;
 use std::fs::{self, DirEntry, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use swarmlab_core::internal::project::is_stack_candidate;
 
-use crate::claims;
-use crate::files::{self, Encoding};
+use crate::{claims, files};
 
 /// How far below a folder stack files are looked for.
 pub(crate) const DEPTH_MAX: usize = 3;
@@ -181,16 +179,7 @@ fn candidate_text(path: &Path) -> io::Result<Option<String>> {
     let size = File::open(path)?
         .take(INSPECTED_BYTES_MAX as u64)
         .read_to_end(&mut bytes)?;
-    let decoded = files::text_of(bytes.clone());
-
-    // UTF-32 would pass for a text without any key.
-    if let Ok(text) = &decoded
-        && has_leading_nul(text)
-    {
-        return Err(io::Error::other(
-            "it is neither UTF-8 nor UTF-16: save it as UTF-8",
-        ));
-    }
+    let decoded = files::text_of(&bytes);
 
     // A file that is plainly no stack file is not blamed for its size or its encoding.
     let is_read_whole = size < INSPECTED_BYTES_MAX;
@@ -209,21 +198,16 @@ fn candidate_text(path: &Path) -> io::Result<Option<String>> {
 /// Whether the content of a file shows that it is no stack file. Without a `decoded` text, what
 /// can be read of its `bytes` decides.
 fn rules_out_stack(path: &Path, bytes: &[u8], decoded: Option<&str>) -> bool {
-    let text = decoded.map(Cow::Borrowed).or_else(|| lossy_text(bytes));
-    text.is_some_and(|text| !is_stack_candidate(&path.to_string_lossy(), &text))
-}
-
-/// Whether a text has a NUL among its first characters, as UTF-32 has when it is misread.
-fn has_leading_nul(text: &str) -> bool {
-    text.chars().take(4).any(|it| it == '\0')
-}
-
-/// Decodes what it can of a file that is neither UTF-16 nor UTF-32. The keys are ASCII, so they
-/// also show in a file that has a code page of Windows.
-fn lossy_text(bytes: &[u8]) -> Option<Cow<'_, str>> {
-    if Encoding::of(bytes) != Encoding::Utf8 || bytes.starts_with(&[0]) {
-        return None;
+    let path = path.to_string_lossy();
+    match decoded {
+        Some(text) => !is_stack_candidate(&path, text),
+        None => !is_stack_candidate(&path, &ascii_letters(bytes)),
     }
-    let unmarked = bytes.strip_prefix(files::UTF8_MARK).unwrap_or(bytes);
-    Some(String::from_utf8_lossy(unmarked))
+}
+
+/// Returns the bytes of a file that are ASCII, except NULs. The keys of a stack file are ASCII, so
+/// they show in this way in a code page of Windows, in UTF-16 and in UTF-32.
+fn ascii_letters(bytes: &[u8]) -> String {
+    let letters = bytes.iter().filter(|&&byte| byte != 0 && byte.is_ascii());
+    letters.copied().map(char::from).collect()
 }

@@ -5,9 +5,10 @@ use std::fs::{File, TryLockError};
 use std::io::{self, BufRead, BufReader, BufWriter, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 
+use swarmlab_core::internal::encoding::TextEncoding;
 use swarmlab_core::internal::explore::batch::{Batch, Header, Merge};
 
-use crate::files::{self, Encoding, UTF8_MARK, explained};
+use crate::files::{self, BYTE_ORDER_MARK, explained};
 use crate::output::complain;
 
 /// A file that records are appended to.
@@ -16,7 +17,7 @@ pub struct Journal {
     path: PathBuf,
     file: File,
     /// The encoding of the records that the file already has.
-    encoding: Encoding,
+    encoding: TextEncoding,
 }
 
 impl Journal {
@@ -27,10 +28,14 @@ impl Journal {
         let mut file = open_locked(path).map_err(at_path)?;
 
         let mut reader = BufReader::new(&file);
-        let mut encoding = Encoding::of(reader.fill_buf().map_err(at_path)?);
-        let kept_bytes = read_records(path, &mut reader, encoding, read)?;
+        let (mut encoding, _) = TextEncoding::split_mark(reader.fill_buf().map_err(at_path)?);
+        let kept_bytes = if encoding == TextEncoding::Utf8 {
+            read_records(path, &mut reader, read)?
+        } else {
+            read_utf16_records(path, &mut reader, encoding, read)?
+        };
         if kept_bytes == 0 {
-            encoding = Encoding::Utf8;
+            encoding = TextEncoding::Utf8;
         }
 
         file.set_len(kept_bytes).map_err(at_path)?;
@@ -79,15 +84,17 @@ fn try_lock(file: &File) -> bool {
 fn read_records(
     path: &Path,
     reader: &mut impl BufRead,
-    encoding: Encoding,
     mut read: impl FnMut(&str) -> Result<(), String>,
 ) -> io::Result<u64> {
+    let at_path = |error| explained(path, &error);
+
     let mut kept_bytes = 0;
     for number in 1.. {
-        let (line, line_bytes) = encoding
-            .read_line(reader)
-            .map_err(|error| explained(path, &error))?;
-        let line = line.strip_prefix(UTF8_MARK).unwrap_or(&line);
+        let mut bytes = Vec::new();
+        let line_bytes = reader.read_until(b'\n', &mut bytes).map_err(at_path)?;
+        let line = bytes
+            .strip_prefix(BYTE_ORDER_MARK.as_bytes())
+            .unwrap_or(&bytes);
         let is_blank = line.trim_ascii().is_empty();
         let has_line_break = line.ends_with(b"\n");
         let is_end_of_file = is_blank && !has_line_break;
@@ -96,17 +103,46 @@ fn read_records(
         }
 
         if !is_blank {
-            let record = str::from_utf8(line)
-                .map_err(|_| invalid(path, number, "expected text in UTF-8"))?;
+            let record = files::text_of_line(line, number).map_err(at_path)?;
             read(&format!("{}\n", record.trim())).map_err(|why| invalid(path, number, &why))?;
         }
         // A record could not be appended after this line.
         if !has_line_break {
             return Err(invalid(path, number, "expected a line break at the end"));
         }
-        kept_bytes += line_bytes;
+        kept_bytes += line_bytes as u64;
     }
     Ok(kept_bytes)
+}
+
+/// Does what [`read_records`] does for a file in UTF-16, which it reads as a whole.
+fn read_utf16_records(
+    path: &Path,
+    reader: &mut impl BufRead,
+    encoding: TextEncoding,
+    read: impl FnMut(&str) -> Result<(), String>,
+) -> io::Result<u64> {
+    let at_path = |error| explained(path, &error);
+    let mut bytes = Vec::new();
+    reader.read_to_end(&mut bytes).map_err(at_path)?;
+
+    // An interruption can leave half of a pair of bytes, and a power failure a run of zeros.
+    let (pairs, _) = bytes.as_chunks::<2>();
+    let zero_count = pairs
+        .iter()
+        .rev()
+        .take_while(|&&pair| pair == [0, 0])
+        .count();
+    let written = pairs[..pairs.len() - zero_count].as_flattened();
+    let text = files::text_of(written).map_err(at_path)?;
+
+    let mut kept = String::new();
+    let kept_bytes = read_records(path, &mut text.as_bytes(), read)?;
+    text.as_bytes().take(kept_bytes).read_to_string(&mut kept)?;
+    if kept.is_empty() {
+        return Ok(0);
+    }
+    Ok(encoding.encode(&format!("{BYTE_ORDER_MARK}{kept}")).len() as u64)
 }
 
 /// Empties a file to resume if an earlier version has listed other runs in it, after copying it to
@@ -283,23 +319,24 @@ fn for_each_record(
         Box::new(BufReader::new(File::open(path).map_err(at_path)?))
     };
 
-    let mut lines = (1..).zip(files::lines(input)).peekable();
+    let mut lines = (1..).zip(files::unchecked_lines(input)).peekable();
     while let Some((number, line)) = lines.next() {
-        let is_last = lines.peek().is_none();
-        let record = match line {
-            // The line was cut off within a character.
-            Err(error) if is_last && error.kind() == io::ErrorKind::InvalidData => break,
-            line => line.map_err(at_path)?,
-        };
+        let line = line.map_err(at_path)?;
 
-        let is_cut_off = is_last && Header::is_cut_off(record.as_bytes()) && !is_json(&record);
-        if !record.trim().is_empty() && !is_cut_off {
+        // The last line may be cut off within a character, so this is asked before it is decoded.
+        let is_last = lines.peek().is_none();
+        if is_last && Header::is_cut_off(&line) && !is_json(&line) {
+            break;
+        }
+
+        let record = files::text_of_line(&line, number).map_err(at_path)?;
+        if !record.trim().is_empty() {
             visit(number, &record)?;
         }
     }
     Ok(())
 }
 
-fn is_json(text: &str) -> bool {
-    serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok()
+fn is_json(line: &[u8]) -> bool {
+    serde_json::from_slice::<serde::de::IgnoredAny>(line).is_ok()
 }

@@ -5,8 +5,10 @@ use std::io::{self, ErrorKind};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use swarmlab_core::internal::encoding::TextEncoding;
+
 use crate::claims;
-use crate::files::{self, BYTE_ORDER_MARK, Encoding, Readers, explained};
+use crate::files::{self, BYTE_ORDER_MARK, Readers, explained};
 
 /// How long to wait for the lock. swarmlab holds it only for one write, so after this the file is
 /// written without it.
@@ -30,9 +32,9 @@ pub(crate) fn file(
         Err(error) => return Err(explained(path, &error)),
     };
 
-    let encoding = Encoding::of(&bytes);
-    let has_mark = bytes.starts_with(&encoding.encode(BYTE_ORDER_MARK));
-    let before = files::text_of(bytes).map_err(|error| explained(path, &error))?;
+    let (encoding, content) = TextEncoding::split_mark(&bytes);
+    let has_mark = content.len() < bytes.len();
+    let before = files::text_of(&bytes).map_err(|error| explained(path, &error))?;
 
     let text = edit(&before)?;
     if text != before {

@@ -128,6 +128,10 @@ pub mod docker {
     }
 }
 
+pub mod encoding {
+    pub use crate::base::encoding::{NotText, NotTextCause, TextEncoding, decode_text};
+}
+
 pub mod engine {
     pub use crate::state::engine::{Behaviour, EngineRelease, Health, Image, Serving};
 }

@@ -1,10 +1,11 @@
 """What the core gets: scenarios and values as texts."""
 
-import codecs
 from dataclasses import dataclass
 from datetime import timedelta
 from os import PathLike
 from pathlib import Path
+
+from . import _native
 
 StrPath = str | PathLike[str]
 Duration = str | timedelta
@@ -49,10 +50,8 @@ def written(value: Value) -> str:
 
 
 def read(path: Path) -> str:
-    """Read a file as the program does: UTF-8 or UTF-16, with its own line endings."""
-    data = path.read_bytes()
-    is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    return data.decode("utf-16" if is_utf16 else "utf-8-sig")
+    """Read a file as the program does, with its own line endings."""
+    return _native.decode_text(path.read_bytes(), str(path))
 
 
 def check_count(name: str, count: int | None) -> None:

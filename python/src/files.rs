@@ -3,9 +3,10 @@
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 
-use pyo3::{PyErr, PyResult};
+use pyo3::{PyErr, PyResult, pyfunction};
 use swarmlab::loader::{Loader, Refusal};
 use swarmlab_core::internal::docker::call::files_of;
+use swarmlab_core::internal::encoding;
 use swarmlab_core::internal::shell::HostShells;
 
 use crate::error;
@@ -27,6 +28,13 @@ struct Command {
 /// The loader of a lab. Without a directory, it reads nothing.
 pub(crate) fn loader(directory: Option<&Path>, allowed: &[PathBuf]) -> Option<Loader> {
     Some(Loader::new(allowed).in_folder(directory?))
+}
+
+/// Returns the text of a file that the user has named. An error calls the file `name`.
+#[pyfunction]
+pub(crate) fn decode_text(data: &[u8], name: &str) -> PyResult<String> {
+    encoding::decode_text(data)
+        .map_err(|why| error::ScenarioError::new_err(format!("{name}: {why}")))
 }
 
 /// Reads a file for a command.

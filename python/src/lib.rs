@@ -34,6 +34,8 @@ mod _native {
     #[pymodule_export]
     use crate::choices::{Entry, OpenChance, OpenChoice};
     #[pymodule_export]
+    use crate::files::decode_text;
+    #[pymodule_export]
     use crate::grouping::{check_grouping, node_group};
     #[pymodule_export]
     use crate::lab::{Lab, Report};

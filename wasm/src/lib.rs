@@ -7,6 +7,7 @@ pub mod cluster;
 pub mod compare;
 mod console;
 pub mod course;
+pub mod encoding;
 pub mod experiment;
 pub mod lint;
 pub mod page;

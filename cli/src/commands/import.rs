@@ -73,7 +73,7 @@ fn earlier_import(path: &Path) -> Option<EarlierImport> {
     if !path.is_file() {
         return None;
     }
-    EarlierImport::read(&std::fs::read(path).and_then(files::text_of).ok()?)
+    EarlierImport::read(&files::text_of(&std::fs::read(path).ok()?).ok()?)
 }
 
 /// What an import writes.

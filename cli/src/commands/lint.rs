@@ -129,7 +129,7 @@ fn patch(file: &FixedFile) -> Option<String> {
     }
     let bytes = std::fs::read(&file.path).ok()?;
 
-    let mark = if bytes.starts_with(files::UTF8_MARK) {
+    let mark = if bytes.starts_with(files::BYTE_ORDER_MARK.as_bytes()) {
         files::BYTE_ORDER_MARK
     } else {
         ""

@@ -3,13 +3,14 @@
 //!
 //! May use: nothing. Modules, each using only those before it: `budget`, `time`, `rng`, `go_map`,
 //! `collections`, `ids`, `units`, `escape`, `classified`, `credentials`, `placeholder`, `kernel`,
-//! `diagnostic`, `mask`, `yaml`, `go_template`, `plural`.
+//! `diagnostic`, `mask`, `yaml`, `go_template`, `plural`, `encoding`.
 
 pub(crate) mod budget;
 pub(crate) mod classified;
 pub(crate) mod collections;
 pub(crate) mod credentials;
 pub(crate) mod diagnostic;
+pub(crate) mod encoding;
 pub(crate) mod escape;
 pub(crate) mod go_map;
 pub(crate) mod go_template;

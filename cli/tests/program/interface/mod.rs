@@ -1,6 +1,7 @@
 //! What all commands have in common: help, outputs, schemas, limits and exit codes.
 
 mod basics;
+mod encodings;
 pub(crate) mod help;
 #[cfg(target_os = "linux")]
 pub(crate) mod limits;

@@ -159,8 +159,8 @@ fn lines_are_read_in_the_encodings_of_windows() {
     let utf16 = std::iter::once(0xfeff).chain(lines.encode_utf16());
     for bytes in [
         format!("\u{feff}{lines}").into_bytes(),
-        utf16.flat_map(u16::to_le_bytes).collect(),
-        lines.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        utf16.clone().flat_map(u16::to_le_bytes).collect(),
+        utf16.flat_map(u16::to_be_bytes).collect(),
     ] {
         let folder = crate::cluster::plan::directory("lines", &[]);
         std::fs::write(folder.join("lines.txt"), bytes).expect("a file");

@@ -151,6 +151,14 @@ export interface Draft {
 /** The findings of a search. Each row has the indexes of those about one service, and the worst come first. */
 export type RankedReport = ReportView & { rows: number[][] };
 
+/** The first line of a file that is no text, and what is wrong in it. */
+export interface NotText {
+  line: number;
+  cause: "not-utf8" | "broken-utf16" | "nul";
+}
+
+export type DecodedFile = { text: string } | NotText;
+
 export interface PlaceholderOptions {
   /** Whether the credentials that the user has typed stay. */
   isForOwner?: boolean;
@@ -251,6 +259,8 @@ export interface Questions {
   setNumber(yaml: string, variant: number, change: number, value: number): string;
   /** The mistakes and warnings in stack files. */
   lint(name: string, files: [string, string][], testsFixes: boolean): LintView;
+  /** The text of a file, or why it is none. */
+  decodeText(bytes: Uint8Array): DecodedFile;
   /** The names of the variables, secrets and options whose values some texts hold, likely credentials first. */
   secretNames(texts: string[]): string[];
   /** A scenario and the files that go with it, with placeholders for their secret values. */

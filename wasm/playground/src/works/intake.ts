@@ -149,7 +149,7 @@ export async function take(player: Player, brought: Brought, page: Page) {
   const existingFiles = page.stack ? [] : player.active.terminal.files;
   const files = isText
     ? [{ name: freeName(pastedName(brought), existingFiles), text: brought }]
-    : await readFiles(brought, refusals);
+    : await readFiles(brought, refusals, player.sim);
   const sorted = sortFiles(files);
 
   // What brings a cluster comes first, so that the other files are written to that cluster.

@@ -1,4 +1,6 @@
 /** Reads the files and folders that the user drops or chooses, within the limits of the page. */
+import type { DecodedFile, NotText } from "../simulation/protocol";
+import type { Sim } from "../simulation/sim";
 import { freeName, isInspected, type Named } from "./files";
 import { texts } from "./texts";
 
@@ -45,21 +47,18 @@ async function* walk(
   }
 }
 
-/** Tells the encoding by the byte order mark. `>` in Windows PowerShell writes UTF-16. */
-function encodingOf([first, second]: Uint8Array): string {
-  if (first === 0xff && second === 0xfe) return "utf-16le";
-  if (first === 0xfe && second === 0xff) return "utf-16be";
-  return "utf-8";
-}
-
-/** Returns the text of a file, or nothing if it cannot be read. */
-async function decode(file: File): Promise<string | undefined> {
+/** Returns what the core makes of the bytes of a file, or nothing if it cannot be read. */
+async function decode(file: File, core: Pick<Sim, "ask">): Promise<DecodedFile | undefined> {
   try {
-    const bytes = new Uint8Array(await file.arrayBuffer());
-    return new TextDecoder(encodingOf(bytes)).decode(bytes);
+    return await core.ask("decodeText", new Uint8Array(await file.arrayBuffer()));
   } catch {
     return undefined;
   }
+}
+
+function notText(path: string, { line, cause }: NotText): string {
+  if (cause === "nul") return texts.noText(path);
+  return texts.wrongEncoding(path, line, cause === "not-utf8" ? "UTF-8" : "UTF-16");
 }
 
 function tooLarge(path: string, size: number): string {
@@ -72,27 +71,27 @@ function tooLarge(path: string, size: number): string {
 const plainName = (path: string) => path.replace(/[^\p{L}\p{M}\p{N}_.+@=,/-]+/gu, "-");
 
 /** Returns the texts of the files. Why a file is missing is added to `refusals`. */
-export async function readFiles(entries: FileOrFolder[], refusals: string[]): Promise<Named[]> {
+export async function readFiles(entries: FileOrFolder[], refusals: string[], core: Pick<Sim, "ask">): Promise<Named[]> {
   const files: Named[] = [];
   let totalBytes = 0;
 
   for await (const { path, file } of walk(entries)) {
     const size = file?.size ?? 0;
-    const text = file && size <= INSPECTED_BYTES_MAX ? await decode(file) : undefined;
-    const keptBytes = text && isInspected(text) ? 0 : size;
+    const decoded = file && size <= INSPECTED_BYTES_MAX ? await decode(file, core) : undefined;
+    const keptBytes = decoded && "text" in decoded && isInspected(decoded.text) ? 0 : size;
 
     if (keptBytes > BYTES_MAX) {
       refusals.push(tooLarge(path, size));
     } else if (files.length === COUNT_MAX || totalBytes + keptBytes > TOTAL_BYTES_MAX) {
       refusals.unshift(texts.tooMany(path, COUNT_MAX, TOTAL_BYTES_MAX / 1e6));
       break;
-    } else if (text === undefined) {
+    } else if (decoded === undefined) {
       refusals.push(texts.unreadable(path));
-    } else if (text.includes("\0")) {
-      refusals.push(texts.noText(path));
+    } else if ("cause" in decoded) {
+      refusals.push(notText(path, decoded));
     } else {
       totalBytes += keptBytes;
-      files.push({ name: freeName(plainName(path), files), text });
+      files.push({ name: freeName(plainName(path), files), text: decoded.text });
     }
   }
   return files;

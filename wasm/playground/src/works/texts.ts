@@ -26,7 +26,9 @@ const en = {
   tooMany: (file: string, count: number, limit: number) =>
     `${file} and the files after it were not read: the limit is ${count} files or ${limit} MB at once.`,
   unreadable: (file: string) => `${file} cannot be read.`,
-  noText: (file: string) => `${file} was not read: it is not a text file.`,
+  noText: (file: string) => `${file} was not read: it is not a text file, or it is UTF-16 without a byte order mark.`,
+  wrongEncoding: (file: string, line: number, encoding: string) =>
+    `${file} was not read: line ${line} is not text in ${encoding}. Save the file as UTF-8.`,
   notOpened: (file: string) => `${file} was not opened: the scenario has errors.`,
   notWritten: (file: string) => `${file} cannot be written on this node.`,
   moreRefused: (count: number) => `${count} more were left out.`,
@@ -98,7 +100,9 @@ export const ko: typeof en = {
   tooMany: (file, count, limit) =>
     `${file}부터는 읽지 않았습니다. 한 번에 파일 ${count}개, ${limit} MB까지 읽을 수 있습니다.`,
   unreadable: (file) => `${file}: 읽을 수 없습니다.`,
-  noText: (file) => `${file}: 텍스트 파일이 아니어서 읽지 않았습니다.`,
+  noText: (file) => `${file}: 텍스트 파일이 아니거나 BOM이 없는 UTF-16 파일이어서 읽지 않았습니다.`,
+  wrongEncoding: (file, line, encoding) =>
+    `${file}: ${line}번째 줄이 ${encoding} 텍스트가 아니어서 읽지 않았습니다. UTF-8로 저장하세요.`,
   notOpened: (file) => `${file}: 시나리오에 오류가 있어 열지 않았습니다.`,
   notWritten: (file) => `${file}: 이 노드에 쓸 수 없습니다.`,
   moreRefused: (count) => `그 밖에 ${count}개가 빠졌습니다.`,
