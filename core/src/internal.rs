@@ -472,6 +472,10 @@ pub mod swarm {
     pub use crate::swarm::Swarm;
 }
 
+pub mod text_layout {
+    pub use crate::base::text_layout::{fill_lines, left_aligned, width_of};
+}
+
 pub mod time {
     pub use crate::base::time::{
         DAY, EPOCH_UNIX_SECONDS, HOUR, MILLISECOND, MINUTE, SECOND, SimTime, briefly,

@@ -10,6 +10,7 @@ use std::io::{self, Write as _};
 use std::path::Path;
 
 use swarmlab_core::internal::diagnostic::nearest;
+use swarmlab_core::internal::text_layout::{left_aligned, width_of};
 
 use super::shell::{self, OnFailedLine};
 use crate::args::{Color, Learn};
@@ -92,7 +93,7 @@ fn read_progress() -> SolvedLessons {
 fn list(lessons: &[NamedLesson], solved: &SolvedLessons, language: &str) -> String {
     let width = lessons
         .iter()
-        .map(|lesson| lesson.short_name().len())
+        .map(|lesson| width_of(lesson.short_name()))
         .max()
         .unwrap_or(0);
 
@@ -114,7 +115,8 @@ fn list(lessons: &[NamedLesson], solved: &SolvedLessons, language: &str) -> Stri
 
         let name = lesson.short_name();
         let mark = if solved.has(name) { " ✓" } else { "" };
-        let _ = writeln!(text, "{number:>4}  {name:<width$}  {}{mark}", view.title);
+        let name = left_aligned(name, width);
+        let _ = writeln!(text, "{number:>4}  {name}  {}{mark}", view.title);
     }
     text
 }

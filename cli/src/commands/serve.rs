@@ -28,6 +28,7 @@ use std::time::Duration;
 
 use swarmlab_core::internal::console::{self, Console};
 use swarmlab_core::internal::mask::Audience;
+use swarmlab_core::internal::text_layout::{left_aligned, width_of};
 use tokio::net::TcpListener;
 use tokio::sync::{Notify, mpsc};
 
@@ -141,13 +142,17 @@ async fn start_engines(
     first_port: u16,
     out: &mut SafeStdout,
 ) -> io::Result<()> {
-    let width = nodes.iter().map(String::len).max().unwrap_or(0);
+    let width = nodes.iter().map(|it| width_of(it)).max().unwrap_or(0);
     for (index, node) in nodes.into_iter().enumerate() {
         let port = engine_port(first_port, index)
             .ok_or_else(|| io::Error::other("there are not enough ports for all nodes"))?;
         let listener = listen((served.address, port).into()).await?;
         let address = listener.local_addr()?;
-        writeln!(out, "{node:width$}  DOCKER_HOST=tcp://{address}")?;
+        writeln!(
+            out,
+            "{}  DOCKER_HOST=tcp://{address}",
+            left_aligned(&node, width)
+        )?;
         out.flush()?;
 
         let router = http::router(Arc::clone(served), node);

@@ -3,7 +3,7 @@
 //!
 //! May use: nothing. Modules, each using only those before it: `budget`, `time`, `rng`, `go_map`,
 //! `collections`, `ids`, `units`, `escape`, `classified`, `credentials`, `placeholder`, `kernel`,
-//! `diagnostic`, `mask`, `yaml`, `go_template`, `plural`, `encoding`.
+//! `diagnostic`, `mask`, `yaml`, `go_template`, `plural`, `encoding`, `text_layout`.
 
 pub(crate) mod budget;
 pub(crate) mod classified;
@@ -20,6 +20,7 @@ pub(crate) mod mask;
 pub(crate) mod placeholder;
 pub(crate) mod plural;
 pub(crate) mod rng;
+pub(crate) mod text_layout;
 pub(crate) mod time;
 pub(crate) mod units;
 pub(crate) mod yaml;

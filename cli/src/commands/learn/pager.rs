@@ -7,8 +7,8 @@
 use std::collections::VecDeque;
 use std::io::{self, IsTerminal as _};
 
+use swarmlab_core::internal::text_layout::{fill_lines, width_of};
 use terminal_size::{Height, Width};
-use unicode_width::UnicodeWidthStr as _;
 
 /// The rows for the typed line, the notes on the clock and that there is more, and the next prompt.
 const SPARE_ROW_COUNT: usize = 4;
@@ -64,7 +64,8 @@ fn wrap_transcript(typed: &str, output: &str, width: usize) -> String {
 /// Wraps a text at its words. A line break would end a command that a learner copies, so commands
 /// stay whole, and the terminal folds those that are too long.
 fn wrap(prefix: &str, text: &str, width: usize) -> String {
-    let indent = prefix.width();
+    let indent = width_of(prefix);
+    let room = width.saturating_sub(indent);
     let line_break = format!("\n{:indent$}", "");
 
     let mut wrapped = prefix.to_owned();
@@ -84,18 +85,7 @@ fn wrap(prefix: &str, text: &str, width: usize) -> String {
             continue;
         }
 
-        let mut column = indent;
-        for (word_index, word) in unbreakable_words(line).into_iter().enumerate() {
-            if word_index > 0 && column + 1 + word.width() > width {
-                wrapped += &line_break;
-                column = indent;
-            } else if word_index > 0 {
-                wrapped.push(' ');
-                column += 1;
-            }
-            wrapped += word;
-            column += word.width();
-        }
+        wrapped += &fill_lines(&unbreakable_words(line), " ", room, room).join(&line_break);
     }
     wrapped + "\n"
 }
@@ -159,7 +149,7 @@ impl Pager {
     fn first_line_beyond(&self, width: usize, height: usize) -> Option<usize> {
         let mut row_count = SPARE_ROW_COUNT;
         self.unread.iter().position(|line| {
-            row_count += line.trim_end().width().div_ceil(width.max(1)).max(1);
+            row_count += width_of(line.trim_end()).div_ceil(width.max(1)).max(1);
             row_count > height && !line.trim().is_empty()
         })
     }

@@ -5,6 +5,7 @@ use std::io::{self, Write};
 use anstyle::{AnsiColor, Style};
 use swarmlab_core::internal::report::document::wrapped;
 use swarmlab_core::internal::report::timeline::{EntryKind, TimelineEntry};
+use swarmlab_core::internal::text_layout::width_of;
 use swarmlab_core::internal::time::SimTime;
 
 use crate::args::{Format, Run, RunOutputMode};
@@ -68,7 +69,7 @@ const INDENT: &str = "             ";
 /// Wraps a text that begins after [`INDENT`], if it is too wide for the terminal.
 fn wrap_to_terminal(text: &str) -> String {
     match report::terminal_width() {
-        Some(width) if INDENT.len() + text.chars().count() > width => {
+        Some(width) if INDENT.len() + width_of(text) > width => {
             wrapped(text, INDENT, width.saturating_sub(INDENT.len()))
         }
         _ => text.to_owned(),

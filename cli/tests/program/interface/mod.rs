@@ -17,3 +17,4 @@ mod schemas;
 mod spellings;
 #[cfg(target_os = "linux")]
 mod unanswered;
+mod widths;

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use super::group::{Group, Seat};
 use super::{Index, LOST_QUORUM_TICKS, MemberId, ProcessState, Role, Term};
 use crate::base::ids::NodeId;
+use crate::base::text_layout::{left_aligned, width_of};
 use crate::base::time::{SECOND, SimTime};
 
 /// Timeout after which an unanswered message counts as failed (`SendTimeout`).
@@ -228,7 +229,7 @@ fn role_text(seat: &Seat) -> String {
 }
 
 fn align_columns(rows: &[[String; COLUMNS.len()]]) -> String {
-    let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max();
+    let width = |column: usize| rows.iter().map(|row| width_of(&row[column])).max();
     let widths: Vec<usize> = (0..COLUMNS.len())
         .map(|column| width(column).unwrap_or(0))
         .collect();
@@ -237,7 +238,7 @@ fn align_columns(rows: &[[String; COLUMNS.len()]]) -> String {
     for row in rows {
         let mut line = String::new();
         for (cell, width) in row.iter().zip(&widths) {
-            let _ = write!(line, "{cell:<width$}  ");
+            let _ = write!(line, "{}  ", left_aligned(cell, *width));
         }
         let _ = writeln!(text, "{}", line.trim_end());
     }

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use super::{Explanation, NodeReport, PlacementReason, PlacementRule, PlacementVerdict, Ranked};
+use crate::base::text_layout::{left_aligned, width_of};
 
 /// Maximum number of nodes listed; the rest is counted.
 const LINE_COUNT_MAX: usize = 40;
@@ -64,7 +65,7 @@ fn hostname_width(explanation: &Explanation) -> usize {
     explanation
         .matrix
         .iter()
-        .map(|report| report.hostname.chars().count())
+        .map(|report| width_of(&report.hostname))
         .max()
         .unwrap_or(0)
 }
@@ -76,7 +77,7 @@ fn write_omitted_nodes(out: &mut String, count: usize) {
 }
 
 fn write_node(out: &mut String, report: &NodeReport, width: usize) {
-    let _ = write!(out, "  {:width$}  ", report.hostname);
+    let _ = write!(out, "  {}  ", left_aligned(&report.hostname, width));
     let Some(first) = report.first_failure() else {
         let _ = writeln!(out, "✓ passes");
         return;
@@ -102,7 +103,7 @@ fn write_node(out: &mut String, report: &NodeReport, width: usize) {
 
 /// Lists the chosen node, and then the others with the rule by which they lost.
 fn write_ranking(out: &mut String, ranking: &[Ranked], reason: Option<&PlacementReason>) {
-    let widths = ranking.iter().map(|it| it.hostname.chars().count());
+    let widths = ranking.iter().map(|it| width_of(&it.hostname));
     let width = widths.max().unwrap_or(0);
     let rivals = reason.map_or(&[][..], |it| &it.rivals);
 
@@ -112,8 +113,10 @@ fn write_ranking(out: &mut String, ranking: &[Ranked], reason: Option<&Placement
         let mark = if node.is_chosen { "→" } else { " " };
         let _ = write!(
             out,
-            "  {mark} {:width$}  {}, {}",
-            node.hostname, node.service_tasks, node.active_tasks
+            "  {mark} {}  {}, {}",
+            left_aligned(&node.hostname, width),
+            node.service_tasks,
+            node.active_tasks
         );
         if node.failures > 0 {
             let _ = write!(out, ", {} recent failures", node.failures);

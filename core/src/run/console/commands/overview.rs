@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use crate::base::collections::StableSort as _;
+use crate::base::text_layout::left_aligned;
 use crate::docker::cli::print::natural;
 use crate::run::console::names::is_wanted;
 use crate::run::console::state::ConsoleState;
@@ -57,10 +58,10 @@ impl Console {
             let state = node.status.state;
             let availability = node.spec.availability;
             let noun = if count == 1 { "task" } else { "tasks" };
-            let hostname = node.hostname();
+            let hostname = left_aligned(node.hostname(), 20);
             let _ = writeln!(
                 text,
-                "node    {hostname:<20} {state}, {availability}, {count} {noun}"
+                "node    {hostname} {state}, {availability}, {count} {noun}"
             );
         }
     }

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use crate::base::escape;
+use crate::base::text_layout::{left_aligned, width_of};
 use crate::base::time::{SECOND, SimTime, format_duration};
 use crate::run::availability::running::{Availability, Point};
 use crate::run::availability::uptime::ServiceUptime;
@@ -80,7 +81,7 @@ impl Chart {
     /// Returns a row of characters for each service, and a time axis. The number of columns is
     /// chosen to fit `width`.
     pub(super) fn text(&self, width: usize) -> String {
-        let names = self.lines.iter().map(|line| line.name.chars().count());
+        let names = self.lines.iter().map(|line| width_of(&line.name));
         let name_width = names.max().unwrap_or(0);
         let column_count = width
             .saturating_sub(name_width + TEXT_MARGINS)
@@ -88,7 +89,7 @@ impl Chart {
 
         let mut text = String::new();
         for line in &self.lines {
-            let _ = write!(text, "  {:<name_width$}  ", line.name);
+            let _ = write!(text, "  {}  ", left_aligned(&line.name, name_width));
             for column in 0..column_count {
                 let from = self.column_start(column, column_count);
                 let until = self.column_start(column + 1, column_count);

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use super::Table;
+use crate::base::text_layout::{fill_lines, left_aligned, right_aligned, width_of};
 
 /// The space between two columns.
 const GAP: &str = "  ";
@@ -15,7 +16,7 @@ pub(crate) fn aligned(table: &Table, margin: &str) -> String {
 /// Like [`aligned`], but breaks [`breakable`](super::breakable) texts to fit `width`.
 pub(super) fn fitted(table: &Table, margin: &str, width: usize) -> String {
     let titles: Vec<String> = table.columns.iter().map(|it| it.0.clone()).collect();
-    let gaps_width = margin.len() + GAP.len() * titles.len().saturating_sub(1);
+    let gaps_width = width_of(margin) + GAP.len() * titles.len().saturating_sub(1);
     let widths = column_widths(&titles, &table.rows, width.saturating_sub(gaps_width));
 
     let mut text = String::new();
@@ -38,9 +39,9 @@ pub(super) fn fitted(table: &Table, margin: &str, width: usize) -> String {
             for ((lines, width), (_, is_number)) in cells.iter().zip(&widths).zip(&table.columns) {
                 let cell = lines.get(number).map_or("", String::as_str);
                 let _ = if *is_number {
-                    write!(line, "{GAP}{cell:>width$}")
+                    write!(line, "{GAP}{}", right_aligned(cell, *width))
                 } else {
-                    write!(line, "{GAP}{cell:<width$}")
+                    write!(line, "{GAP}{}", left_aligned(cell, *width))
                 };
             }
             // The margin takes the place of the gap before the first column.
@@ -48,10 +49,6 @@ pub(super) fn fitted(table: &Table, margin: &str, width: usize) -> String {
         }
     }
     text
-}
-
-fn width_of(text: &str) -> usize {
-    text.chars().count()
 }
 
 /// Returns the width of each column, so that together they fit `room` if they can. The titles are
@@ -86,26 +83,19 @@ fn column_widths(titles: &[String], rows: &[Vec<String>], room: usize) -> Vec<us
     widths
 }
 
-/// Fills the pieces of a text into lines of up to `width` characters. A line that has to be broken
-/// ends after a comma if it has one, because that ends a phrase.
+/// Fills the pieces of a text into lines of up to `width` cells. A line that has to be broken ends
+/// after a comma if it has one, because that ends a phrase.
 fn lines_of(text: &str, width: usize) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
+    let mut pieces = Vec::new();
     for phrase in text.split_inclusive(",\n") {
         let phrase = phrase.trim_end_matches('\n');
-        let pieces = if width_of(phrase) <= width {
-            vec![super::unbroken(phrase)]
+        if width_of(phrase) <= width {
+            pieces.push(super::unbroken(phrase));
         } else {
-            phrase.split('\n').map(str::to_owned).collect()
-        };
-
-        for piece in pieces {
-            match lines.last_mut() {
-                Some(line) if width_of(line) + 1 + width_of(&piece) <= width => {
-                    line.extend([" ", &piece]);
-                }
-                _ => lines.push(piece),
-            }
+            pieces.extend(phrase.split('\n').map(str::to_owned));
         }
     }
-    lines
+
+    let pieces: Vec<&str> = pieces.iter().map(String::as_str).collect();
+    fill_lines(&pieces, " ", width, width)
 }

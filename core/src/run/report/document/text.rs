@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use super::table::fitted;
 use super::{Document, DocumentPart, ListItem, code_of};
+use crate::base::text_layout::{fill_lines, width_of};
 
 /// Continuation lines of items and commands are indented by this much.
 const INDENT: &str = "    ";
@@ -12,7 +13,7 @@ const DETAIL: &str = "      ";
 /// Continuation lines of details are indented by this much.
 const DETAIL_CONTINUATION: &str = "        ";
 
-/// Writes a document for a terminal that is `width` characters wide. The headline, if there is one,
+/// Writes a document for a terminal that is `width` cells wide. The headline, if there is one,
 /// comes last.
 pub fn text(document: &Document, width: usize) -> String {
     let mut text = String::new();
@@ -95,28 +96,14 @@ pub fn wrapped(text: &str, indent: &str, width: usize) -> String {
 
 /// Writes a paragraph, wrapped at words. Existing line breaks are kept.
 fn wrap(text: &mut String, paragraph: &str, first_indent: &str, later_indent: &str, width: usize) {
+    let room_after = |indent: &str| width.saturating_sub(width_of(indent));
+
     let mut indent = first_indent;
     for line in paragraph.lines() {
-        let mut column = indent.chars().count();
-        text.push_str(indent);
-
-        let mut is_first_word = true;
-        for word in line.split_whitespace() {
-            let length = word.chars().count();
-            if !is_first_word && column + 1 + length > width {
-                text.push('\n');
-                text.push_str(later_indent);
-                column = later_indent.chars().count();
-            } else if !is_first_word {
-                text.push(' ');
-                column += 1;
-            }
-            text.push_str(word);
-            column += length;
-            is_first_word = false;
+        let words: Vec<&str> = line.split_whitespace().collect();
+        for filled in fill_lines(&words, " ", room_after(indent), room_after(later_indent)) {
+            text.extend([indent, &filled, "\n"]);
+            indent = later_indent;
         }
-
-        text.push('\n');
-        indent = later_indent;
     }
 }

@@ -8,6 +8,7 @@ use super::words::cut_name;
 use super::{Timetable, TimetableCell, TimetableContainer, TimetableRow, TimetableRowKind};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::plural::counted;
+use crate::base::text_layout::{left_aligned, width_of};
 use crate::base::time::{SECOND, format_duration};
 use crate::docker::cli::print::natural;
 use crate::run::report::document::wrapped;
@@ -39,12 +40,8 @@ struct TextColumn {
 impl TextColumn {
     fn width(&self) -> usize {
         let texts = self.cells.iter().chain([&self.title]);
-        texts.map(|it| length(it)).max().unwrap_or(0)
+        texts.map(|it| width_of(it)).max().unwrap_or(0)
     }
-}
-
-fn length(text: &str) -> usize {
-    text.chars().count()
 }
 
 fn total_width(columns: &[TextColumn]) -> usize {
@@ -55,7 +52,7 @@ impl Timetable {
     /// Returns the timetable as text. Only the output of commands can exceed `width`.
     pub(crate) fn lines(&self, width: usize) -> Vec<String> {
         let times: Vec<String> = self.rows.iter().map(time).collect();
-        let time_width = times.iter().map(|it| length(it)).max().unwrap_or(0);
+        let time_width = times.iter().map(|it| width_of(it)).max().unwrap_or(0);
         let room = width
             .saturating_sub(time_width + GAP.len())
             .max(TEXT_WIDTH_MIN);
@@ -64,7 +61,7 @@ impl Timetable {
         let cells_of = |text_of: &dyn Fn(&TextColumn) -> &str| {
             let cells = columns
                 .iter()
-                .map(|it| format!("{GAP}{:1$}", text_of(it), it.width()));
+                .map(|it| format!("{GAP}{}", left_aligned(text_of(it), it.width())));
             cells.collect::<Vec<_>>().concat().trim_end().to_owned()
         };
         let cells: Vec<String> = (0..self.rows.len())
@@ -72,7 +69,8 @@ impl Timetable {
             .collect();
         let text_width = self.text_width(&cells).min(room - total_width(&columns));
         let line = |time: &str, text: &str, cells: &str| {
-            format!("{time:>time_width$}{GAP}{text:text_width$}{cells}")
+            let text = left_aligned(text, text_width);
+            format!("{time:>time_width$}{GAP}{text}{cells}")
                 .trim_end()
                 .to_owned()
         };
@@ -100,13 +98,13 @@ impl Timetable {
         cells.flat_map(|cell| &cell.containers)
     }
 
-    /// Returns the length of the longest text that has cells beside it.
+    /// Returns the width of the widest text that has cells beside it.
     fn text_width(&self, cells: &[String]) -> usize {
         self.rows
             .iter()
             .zip(cells)
             .filter(|(row, cells)| !cells.is_empty() && row.kind != TimetableRowKind::End)
-            .map(|(row, _)| length(&row.text))
+            .map(|(row, _)| width_of(&row.text))
             .fold(TEXT_WIDTH_MIN, Ord::max)
     }
 
@@ -279,7 +277,7 @@ fn text_lines(row: &TimetableRow, narrow_width: Option<usize>, width: usize) -> 
     };
 
     let beside_cells = lines(&row.text, narrow_width);
-    let fits = beside_cells.iter().all(|it| length(it) <= narrow_width);
+    let fits = beside_cells.iter().all(|it| width_of(it) <= narrow_width);
     let is_long_end = row.kind == TimetableRowKind::End && beside_cells.len() > 1;
     if fits && !is_long_end {
         return beside_cells;

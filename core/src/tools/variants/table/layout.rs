@@ -5,6 +5,7 @@ use std::iter::once;
 use super::cell::OutcomeCell;
 use super::row::OutcomeRow;
 use super::sample::OutcomeGap;
+use crate::base::text_layout::{fill_lines, width_of};
 use crate::run::report::document::{self, DocumentPart, Table};
 
 /// A cell lists at most this many outcomes. If there are more, its last line counts the rarer ones.
@@ -54,15 +55,8 @@ impl OutcomeCell {
 
 /// Breaks a long line, such as a placement, after its commas.
 fn wrapped(text: &str, width: usize) -> CellLines {
-    let mut lines = vec![String::new()];
-    for part in text.split_inclusive(", ") {
-        match lines.last_mut() {
-            Some(line) if line.is_empty() || line.len() + part.len() <= width => {
-                line.push_str(part);
-            }
-            _ => lines.push(part.to_owned()),
-        }
-    }
+    let parts: Vec<&str> = text.split_inclusive(", ").collect();
+    let lines = fill_lines(&parts, "", width, width);
     lines.iter().map(|it| it.trim_end().to_owned()).collect()
 }
 
@@ -182,7 +176,7 @@ fn split(grid: &[Vec<CellLines>], fixed: usize, width: usize) -> Vec<DocumentPar
 fn column_width(grid: &[Vec<CellLines>], column: usize) -> usize {
     grid.iter()
         .flat_map(|cells| &cells[column])
-        .map(|line| line.chars().count() + COLUMN_GAP)
+        .map(|line| width_of(line) + COLUMN_GAP)
         .max()
         .unwrap_or(0)
 }
