@@ -21,5 +21,5 @@ pub use crate::run::scenario::json_schema;
 pub use crate::run::scenario::{
     Action, Claim, Existing, Expectation, FaultKind, FaultTarget, Lesson, NODE_COUNT_MAX,
     NodeSetup, ParsedScenario, RegistrySelector, STEP_COUNT_MAX, ScenarioText, Setting, Step,
-    Timing, VERSION, When,
+    Timing, Translated, VERSION, When,
 };

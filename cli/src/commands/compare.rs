@@ -285,7 +285,7 @@ fn option_per_run<T: Copy>(given: &[T], is_for_b: bool) -> Option<Both<Option<T>
 }
 
 fn overridden(mut scenario: ParsedScenario, overrides: &Overrides) -> ParsedScenario {
-    RunOptions::from(input::options(overrides)).put_into(&mut scenario);
+    input::options(overrides).put_into(&mut scenario);
     // One scenario may have literally what the other has in a variable.
     scenario.set_mask(mask::current());
     scenario

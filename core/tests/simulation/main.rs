@@ -21,11 +21,11 @@ use swarmlab_core::lab::{Lab, Outcome, Session, Verdict};
 use swarmlab_core::scenario::ParsedScenario;
 
 /// Parses a scenario and starts its simulation. Panics with the diagnostics if either fails.
-fn simulation(text: &str, options: RunOptions) -> (ParsedScenario, Simulation) {
+fn simulation(text: &str, options: &RunOptions) -> (ParsedScenario, Simulation) {
     let (scenario, _) = ParsedScenario::parse(text).unwrap_or_else(|mistakes| {
         panic!("{}", mistakes.render(text, "test.yaml", false));
     });
-    let simulation = Simulation::start(&scenario, &options).unwrap_or_else(|mistakes| {
+    let simulation = Simulation::start(&scenario, options).unwrap_or_else(|mistakes| {
         panic!("{}", mistakes.render(text, "test.yaml", false));
     });
     (scenario, simulation)
@@ -40,7 +40,7 @@ struct Played {
 impl Played {
     /// Runs a scenario for its verdict, and advances a session to the end of that run.
     fn of(text: &str) -> Self {
-        let (scenario, _) = simulation(text, RunOptions::default());
+        let (scenario, _) = simulation(text, &RunOptions::default());
         let outcome = Outcome::of_run(&scenario, &RunOptions::default()).expect("a run");
 
         let mut session = Lab::new(scenario).start().expect("a session");

@@ -212,7 +212,11 @@ fn write_head(
     if arguments.quiet {
         return Ok(());
     }
-    if let Some(description) = scenario.description.as_ref().map(|it| it.english()) {
+    if let Some(description) = scenario
+        .description
+        .as_ref()
+        .map(swarmlab_core::run::scenario::lesson::Translated::english)
+    {
         writeln!(out, "{}", description.trim())?;
     }
     writeln!(out)

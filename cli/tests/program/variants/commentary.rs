@@ -3,7 +3,7 @@
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use swarmlab_core::internal::experiment::{Experiment, ExperimentEdit, MeasuredTopic};
-use swarmlab_core::scenario::{ParsedScenario, ScenarioText};
+use swarmlab_core::scenario::{ParsedScenario, ScenarioText, Translated};
 use swarmlab_core::simulation::RunOptions;
 
 use super::what_if::words;
@@ -44,18 +44,30 @@ fn notes(flags: &str) -> Vec<String> {
 }
 
 #[test]
-fn public_fields_have_the_english_texts_as_they_are_written() {
+fn a_parsed_scenario_has_the_texts_as_they_are_written() {
     let mut scenario = parsed(FILE);
-    assert_eq!(scenario.description.as_deref(), Some("It is."));
-    assert_eq!(scenario.steps[0].note.as_deref(), Some("Of a step."));
+    assert_eq!(
+        scenario.description.as_ref().map(Translated::english),
+        Some("It is.")
+    );
+    assert_eq!(
+        scenario.steps[0].note.as_ref().map(Translated::english),
+        Some("Of a step.")
+    );
     assert_eq!(scenario.steps.len(), 2);
 
-    scenario.description = Some("Another text.".to_owned());
+    scenario.description = Some("Another text.".to_owned().into());
     assert!(!scenario.to_yaml().contains("결론"));
 
     let odd = parsed("{description: 0x10, cluster: {managers: 1}, steps: [{run: ls, note: True}]}");
-    assert_eq!(odd.description.as_deref(), Some("0x10"));
-    assert_eq!(odd.steps[0].note.as_deref(), Some("True"));
+    assert_eq!(
+        odd.description.as_ref().map(Translated::english),
+        Some("0x10")
+    );
+    assert_eq!(
+        odd.steps[0].note.as_ref().map(Translated::english),
+        Some("True")
+    );
 }
 
 #[test]
@@ -114,7 +126,10 @@ fn a_change_drops_the_question_and_keeps_the_measure() {
     ] {
         let saved = scenario.to_yaml();
         assert!(!saved.contains("question") && saved.contains("tasks:web"));
-        assert_eq!(scenario.description.as_deref(), Some("It is."));
+        assert_eq!(
+            scenario.description.as_ref().map(Translated::english),
+            Some("It is.")
+        );
     }
 }
 

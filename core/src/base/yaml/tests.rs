@@ -8,7 +8,8 @@ use expect_test::{Expect, expect};
 use proptest::prelude::*;
 use serde::Deserialize;
 
-use super::{Limits, YamlDocument};
+use super::YamlDocument;
+use super::build::Limits;
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
 

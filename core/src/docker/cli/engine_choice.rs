@@ -75,5 +75,5 @@ impl EngineChoice {
 }
 
 fn mistake(message: &str) -> CommandOutput {
-    CommandOutput::refused(message).as_mistake()
+    CommandOutput::refused(message).into_mistake()
 }

@@ -160,7 +160,7 @@ pub(crate) fn parse_for(
     // An error of the client does not depend on the cluster.
     invocation_for(client, words)
         .and_then(parse_invocation)
-        .map_err(CommandOutput::as_mistake)
+        .map_err(CommandOutput::into_mistake)
 }
 
 /// Passes the flags and arguments to the parser of their command. A command without a parser

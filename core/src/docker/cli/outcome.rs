@@ -97,7 +97,7 @@ impl CommandOutput {
 
     /// Marks an error as a mistake in the command, unless the simulator lacks a feature.
     #[must_use]
-    pub(crate) fn as_mistake(self) -> Self {
+    pub(crate) fn into_mistake(self) -> Self {
         if self.exit_code == 0 {
             return self;
         }

@@ -61,7 +61,7 @@ fn copy_into(
         return Err(CommandOutput::refused(format!(
             "lstat {source_path}: no such file or directory"
         ))
-        .as_mistake());
+        .into_mistake());
     }
 
     write_tree(swarm, at, name, source, path, tree).map_err(CommandOutput::from)

@@ -107,7 +107,7 @@ fn read_data<T: DataObject>(
             ))),
             Ok(content) => Ok(Arc::clone(content)),
             Err(why) => Err(
-                CommandOutput::refused(format!("error reading from {file}: {why}")).as_mistake(),
+                CommandOutput::refused(format!("error reading from {file}: {why}")).into_mistake(),
             ),
         },
     }

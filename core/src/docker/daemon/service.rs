@@ -102,7 +102,7 @@ fn read_env_files(
 ) -> Result<Vec<(String, String)>, CommandOutput> {
     let mut variables: Vec<(String, String)> = Vec::new();
     for name in files {
-        let refused = |why: String| CommandOutput::refused(why).as_mistake();
+        let refused = |why: String| CommandOutput::refused(why).into_mistake();
         for line in client.read(name).map_err(refused)?.lines() {
             let line = line.strip_prefix('\u{feff}').unwrap_or(line);
             let variable = parse_env_line(line, client).map_err(|error| {

@@ -111,6 +111,7 @@ impl Placing<'_> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
+#[expect(clippy::enum_variant_names, reason = "traces store these names")]
 pub enum Turn {
     /// The candidate is the best of all.
     Best,

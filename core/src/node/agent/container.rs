@@ -110,6 +110,7 @@ pub(crate) struct ScriptState {
 
 /// When a process accepts and answers requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::struct_field_names, reason = "times end in `at`")]
 pub struct Reception {
     /// When it starts.
     pub starts_at: SimTime,

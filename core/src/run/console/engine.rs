@@ -11,7 +11,6 @@ use super::undo::Budgeted;
 use crate::base::time::SimTime;
 use crate::docker::cli::container::ContainerExec;
 use crate::docker::daemon::find;
-pub(crate) use crate::docker::daemon::is_shell;
 use crate::docker::http::{Request, RequestTarget, Response};
 use crate::docker::server::look;
 use crate::node::agent::LogLine;

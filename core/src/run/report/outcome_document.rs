@@ -43,7 +43,12 @@ pub fn document(outcome: &Outcome, story: Story<'_>, is_strict: bool) -> Documen
 /// Returns the body of the report, without the sections that would be empty.
 fn parts(outcome: &Outcome, story: Story<'_>) -> Vec<DocumentPart> {
     let mut parts = Vec::new();
-    if let Some(description) = story.scenario.description.as_ref().map(|it| it.english()) {
+    if let Some(description) = story
+        .scenario
+        .description
+        .as_ref()
+        .map(super::super::scenario::lesson::Translated::english)
+    {
         parts.push(DocumentPart::Paragraph(description.trim().to_owned()));
     }
 

@@ -153,6 +153,7 @@ pub struct RequestView {
 /// Percentiles of the latency in nanoseconds, accurate to 1/16; 0 if no request was answered.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[expect(clippy::struct_field_names, reason = "durations end in their unit")]
 pub struct Latency {
     /// The median.
     pub p50_ns: u64,

@@ -340,6 +340,7 @@ pub struct Countdown {
 
 /// A question whose answers the simulator checks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[expect(clippy::struct_field_names, reason = "these are the keys of the file")]
 pub struct Question {
     /// The question.
     pub question: Translated,

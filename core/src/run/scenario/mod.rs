@@ -61,7 +61,8 @@ pub(crate) use expect::{
 };
 pub(crate) use freedom::{AllowedChange, EXISTS, LessonObjectKind};
 pub use lesson::Lesson;
-pub(crate) use lesson::{Question, Translated};
+pub(crate) use lesson::Question;
+pub use lesson::Translated;
 pub use measure::{FactTopic, MeasuredTopic};
 pub(crate) use operations::OperationFilter;
 pub use operations::{Operation, OperationKind};
@@ -80,7 +81,6 @@ pub(crate) use snapshot::{
 pub(crate) use spec_patch::SpecPatch;
 pub use step::Step;
 pub(crate) use teaching::{AnswerKind, FIRST_REVISION, HelpUsed};
-pub(crate) use texts::ExperimentNote;
 pub use texts::ExperimentTexts;
 pub use timing::Timing;
 pub(crate) use traffic::CLIENT_COUNT_MAX;

@@ -37,10 +37,6 @@ use crate::state::model::{NodeRole, SpecEdit};
 /// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "they come from independent keys"
-)]
 pub struct ParsedScenario {
     /// The title.
     pub title: Option<String>,

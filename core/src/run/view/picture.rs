@@ -575,7 +575,7 @@ steps:
 ";
 
     fn at(seconds: u64) -> String {
-        let (scenario, _) = crate::run::scenario::ParsedScenario::parse(SCENARIO).expect("valid");
+        let (scenario, _) = ParsedScenario::parse(SCENARIO).expect("valid");
         let mut simulation = Simulation::start(&scenario, &RunOptions::default()).expect("valid");
         simulation.run_until(SimTime::from_secs(seconds));
         svg(&simulation, &scenario)
@@ -656,7 +656,7 @@ steps:
             "crash: worker2}",
             "kill_engine: worker2}\n  - {at: 40s, on: worker1, run: docker swarm leave}",
         );
-        let (scenario, _) = crate::run::scenario::ParsedScenario::parse(&text).expect("valid");
+        let (scenario, _) = ParsedScenario::parse(&text).expect("valid");
         let mut simulation = Simulation::start(&scenario, &RunOptions::default()).expect("valid");
         simulation.run_until(SimTime::from_secs(41));
         let shown = texts(&svg(&simulation, &scenario)).replace('\n', " ");

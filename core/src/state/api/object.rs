@@ -53,6 +53,7 @@ pub(crate) struct Data {
 /// A service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
+#[expect(clippy::struct_field_names, reason = "these are Docker's names")]
 pub(crate) struct Service {
     #[serde(flatten)]
     pub head: Head,
@@ -111,6 +112,7 @@ pub(crate) struct UpdateStatus {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
+#[expect(clippy::struct_field_names, reason = "these are Docker's names")]
 pub(crate) struct ServiceStatus {
     pub running_tasks: u64,
     pub desired_tasks: u64,

@@ -265,6 +265,7 @@ pub struct EndpointSpec {
 /// A published port.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default, deny_unknown_fields)]
+#[expect(clippy::struct_field_names, reason = "these are Docker's names")]
 pub struct Port {
     /// A name, which has no effect.
     #[serde(skip_serializing_if = "String::is_empty")]

@@ -84,6 +84,7 @@ pub(crate) struct RemoteManager {
 /// `GET /version`
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
+#[expect(clippy::struct_field_names, reason = "these are Docker's names")]
 pub(crate) struct Version {
     pub platform: Platform,
     pub components: Vec<ComponentVersion>,

@@ -71,6 +71,7 @@ pub struct RuntimeOptions {
 /// `api/types/swarm/container.go`). They are stored and shown but have no effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
+#[expect(clippy::struct_field_names, reason = "these are Docker's names")]
 pub struct Privileges {
     pub credential_spec: Option<CredentialSpec>,
     #[serde(rename = "SELinuxContext")]

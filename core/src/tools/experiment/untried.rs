@@ -282,7 +282,7 @@ fn unused_registry(swarm: &Swarm, action: &Action) -> Option<Message> {
 
     let masked = |host: &str| context.mask.text(host).into_owned();
     let used: Vec<String> = hosts.into_iter().map(masked).collect();
-    Some(answer::registry_unused(&masked(&stopped), &used))
+    Some(answer::registry_unused(&masked(stopped), &used))
 }
 
 /// Returns a doubt for each registry in the swarm that has lost its data or left it behind.

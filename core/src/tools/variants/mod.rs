@@ -13,9 +13,9 @@ mod table;
 
 pub use crate::run::scenario::FactTopic;
 pub(crate) use answer::AnswerRequest;
-pub(crate) use facts::{FactValue, RunPeriod};
+pub(crate) use facts::FactValue;
 pub use facts::{OutcomeFact, RunOutcome, ShownRun, VariantOutcome};
-pub(crate) use report::{BoardAnswer, BoardFact, BoardHeadline, BoardRun, titled};
+pub(crate) use report::{BoardRun, titled};
 pub use report::{ExperimentBoard, ExperimentResult};
 pub use table::{CellOutcome, OutcomeCell, OutcomeGap, OutcomeRow};
 pub(crate) use table::{FactsOfSeed, VariantRuns, layout, variant_runs};

@@ -108,7 +108,7 @@ fn imported(outputs: &[String]) -> ParsedScenario {
     let outputs: Vec<_> = outputs.iter().map(|text| InspectOutput { text }).collect();
     let result = import(&outputs, false);
     let diagnostics = format!("{:?}", result.diagnostics);
-    result.scenario.expect(&diagnostics).into()
+    result.scenario.expect(&diagnostics)
 }
 
 fn planned(scenario: &ParsedScenario, simulation: &Simulation) -> DeploymentPlan {

@@ -118,14 +118,14 @@ pub(crate) fn masked(text: &str) -> String {
 }
 
 fn started() -> Simulation {
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     run.run_until(SimTime::from_secs(30));
     run
 }
 
 #[test]
 fn transcripts_of_the_real_client() {
-    let (_, mut before) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut before) = simulation(SCENARIO, &RunOptions::default());
     let mut after = started();
     let differences = differences(TRANSCRIPTS, |line| {
         // The first commands were recorded before there was a service.
@@ -224,7 +224,7 @@ fn start_story(heading: &str) -> Simulation {
         .map_or("{managers: 1, workers: 2}", |at| &heading[at..]);
 
     let scenario = format!("{{cluster: {cluster}, until: 900s, seed: {seed}, choices: {choices}}}");
-    let (_, run) = simulation(&scenario, RunOptions::default());
+    let (_, run) = simulation(&scenario, &RunOptions::default());
     run
 }
 
@@ -612,7 +612,7 @@ images:
   gone: {missing: true}
 until: 300s
 ";
-    let (_, mut run) = simulation(scenario, RunOptions::default());
+    let (_, mut run) = simulation(scenario, &RunOptions::default());
     let mut text = String::new();
     for line in [
         "docker service create -d --name a gone",

@@ -24,7 +24,7 @@ steps:
 ";
 
 fn started() -> Simulation {
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     run.run_until(SimTime::from_secs(10));
     run
 }
@@ -580,7 +580,7 @@ cluster: {managers: [{name: manager1, availability: drain}], workers: 2}
 images: {who: {answer: '{hostname}'}}
 until: 300s
 ";
-    let (_, mut run) = simulation(scenario, RunOptions::default());
+    let (_, mut run) = simulation(scenario, &RunOptions::default());
     let mut text = String::new();
     for (on, line) in [
         (

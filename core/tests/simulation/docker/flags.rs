@@ -46,7 +46,7 @@ steps:
         };
         let _ = writeln!(text, "- {{at: {at}s, {what}}}");
     }
-    let (scenario, mut run) = simulation(&text, RunOptions::default());
+    let (scenario, mut run) = simulation(&text, &RunOptions::default());
     run.run_to_end();
     let lines = timeline::lines(run.records(), &run.swarm().kernel.store, &scenario);
     let told = lines
@@ -262,7 +262,7 @@ fn some_changes_replace_tasks() {
     let mut others: Vec<String> = Vec::new();
     let mut refused = String::new();
     for change in CHANGES {
-        let (_, mut run) = simulation(RUNNING, RunOptions::default());
+        let (_, mut run) = simulation(RUNNING, &RunOptions::default());
         run.run_until(SimTime::from_secs(20));
         let answer = typed(&mut run, &format!("docker service update -d {change} web"));
         if !answer.starts_with("exit 0") {

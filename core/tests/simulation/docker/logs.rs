@@ -27,7 +27,7 @@ steps:
 ";
 
 fn started() -> Simulation {
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     run.run_until(SimTime::from_secs(10));
     run
 }
@@ -68,7 +68,7 @@ steps:
     --constraint node.role==worker
     alpine:3 /bin/ash -c \"while true; do echo 'Replicated Service'; sleep 3; done\"
 ",
-        RunOptions::default(),
+        &RunOptions::default(),
     );
     run.run_until(SimTime::from_secs(9));
     let logs = typed(&mut run, "docker service logs -t swarm-replicated");

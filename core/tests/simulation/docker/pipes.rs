@@ -13,7 +13,7 @@ use crate::simulation;
 #[expect(clippy::too_many_lines, reason = "it is one long expected text")]
 fn what_people_type_between_pipes() {
     let scenario = "{cluster: {managers: 1, workers: 2}, until: 900s}";
-    let (_, mut run) = simulation(scenario, RunOptions::default());
+    let (_, mut run) = simulation(scenario, &RunOptions::default());
     let mut text = String::new();
     for line in [
         "printf 'pass|word' | docker secret create password -",

@@ -66,7 +66,7 @@ fn shown(run: &mut Simulation, line: &str) -> BTreeSet<String> {
 #[test]
 fn progress_of_the_real_client() {
     let mut differences = String::new();
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     typed(&mut run, "docker service create --name tt app:1");
     for block in PROGRESS.trim_end().split("\n\n") {
         let mut expected = block.lines();

@@ -30,7 +30,7 @@ fn session(run: &mut Simulation, lines: &str) -> String {
 
 /// Runs commands on a new swarm.
 pub(crate) fn play(scenario: &str, lines: &str) -> String {
-    let (_, mut run) = simulation(scenario, RunOptions::default());
+    let (_, mut run) = simulation(scenario, &RunOptions::default());
     run.run_until(SimTime::from_secs(1));
     session(&mut run, lines)
 }

@@ -33,14 +33,14 @@ fn masked(text: &str) -> String {
 
 #[test]
 fn transcripts_of_the_real_client() {
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     let found = differences(TRANSCRIPTS, |line| masked(&typed(&mut run, line)));
     assert!(found.is_empty(), "{found}");
 }
 
 #[test]
 fn settings_show_in_info() {
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     typed(
         &mut run,
         "docker swarm update --task-history-limit -1 --dispatcher-heartbeat 20s --autolock \
@@ -61,7 +61,7 @@ fn settings_show_in_info() {
 
 #[test]
 fn a_lower_history_limit_forgets_old_tasks() {
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     typed(&mut run, "docker service create --name web app");
     for image in ["app:2", "app:3", "app:4"] {
         typed(
@@ -89,7 +89,7 @@ steps:
 - {at: 1s, run: docker swarm update --dispatcher-heartbeat 60s}
 - {at: 120s, crash: worker1}
 ",
-        RunOptions::default(),
+        &RunOptions::default(),
     );
     let state = "docker node ls --filter name=worker1 --format {{.Status}}";
     run.run_until(SimTime::from_secs(220));
@@ -112,7 +112,7 @@ fn wait(run: &mut Simulation, seconds: u64) {
 
 #[test]
 fn a_machine_joins_with_a_token_and_leaves() {
-    let (_, mut run) = simulation(WITH_A_SPARE, RunOptions::default());
+    let (_, mut run) = simulation(WITH_A_SPARE, &RunOptions::default());
     let join = "docker swarm join --token {token:worker} 192.168.56.11:2377";
     let outside = "exit 1\n2|Error response from daemon: This node is not a swarm manager. Use \
                    \"docker swarm init\" or \"docker swarm join\" to connect this node to swarm \
@@ -172,7 +172,7 @@ fn a_machine_joins_with_a_token_and_leaves() {
 
 #[test]
 fn what_is_refused_takes_its_time() {
-    let (_, mut run) = simulation(WITH_A_SPARE, RunOptions::default());
+    let (_, mut run) = simulation(WITH_A_SPARE, &RunOptions::default());
     let mut join = |arguments: &str| {
         let before = run.moment().time;
         let line = format!("docker swarm join {arguments}");
@@ -238,7 +238,7 @@ fn what_is_refused_takes_its_time() {
 
 #[test]
 fn a_rotated_token_is_refused() {
-    let (_, mut run) = simulation(WITH_A_SPARE, RunOptions::default());
+    let (_, mut run) = simulation(WITH_A_SPARE, &RunOptions::default());
     typed(&mut run, "docker swarm join-token --rotate worker");
     let join = |which: &str| format!("docker swarm join --token {{token:{which}}} manager1");
     let refused = typed_at(&mut run, "spare", &join("worker:initial"));
@@ -258,7 +258,7 @@ cluster:
   nodes: [{name: m1, joined: false}, {name: w1, joined: false}]
 until: 3000s
 ",
-        RunOptions::default(),
+        &RunOptions::default(),
     );
     let init = typed_at(
         &mut run,
@@ -317,7 +317,7 @@ until: 3000s
 
 #[test]
 fn a_node_that_was_removed_by_force_does_not_know() {
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     assert!(typed(&mut run, "docker node rm --force worker1").starts_with("exit 0"));
     let state = "docker info --format '{{.Swarm.LocalNodeState}} {{.Swarm.Error}}'";
     assert_eq!(typed_at(&mut run, "worker1", state), "exit 0\n1|active \n");
@@ -334,7 +334,7 @@ fn a_node_that_was_removed_by_force_does_not_know() {
 
 #[test]
 fn what_is_not_simulated_says_so() {
-    let (_, mut run) = simulation(WITH_A_SPARE, RunOptions::default());
+    let (_, mut run) = simulation(WITH_A_SPARE, &RunOptions::default());
     for line in [
         "docker swarm join --token {token:worker} --advertise-addr 1.2.3.4 manager1",
         "docker swarm join --token {token:worker} --data-path-addr 1.2.3.4 manager1",
@@ -349,7 +349,7 @@ fn what_is_not_simulated_says_so() {
 
 #[test]
 fn a_second_manager_joins_and_should_not_leave() {
-    let (_, mut run) = simulation(WITH_A_SPARE, RunOptions::default());
+    let (_, mut run) = simulation(WITH_A_SPARE, &RunOptions::default());
     assert_eq!(
         typed_at(
             &mut run,
@@ -385,7 +385,7 @@ cluster: {managers: 1, workers: 2}
 until: 60s
 steps: [{at: 10s, crash: worker1}, {at: 11s, recover: worker1}]
 ",
-        RunOptions::default(),
+        &RunOptions::default(),
     );
     let mut version_at = |seconds| {
         run.run_until(SimTime::from_secs(seconds));

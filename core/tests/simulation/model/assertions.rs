@@ -16,7 +16,7 @@ steps:
 #[test]
 #[should_panic(expected = "no task moves backwards")]
 fn a_broken_invariant_stops_the_run() {
-    let (_, mut simulation) = crate::simulation(SCENARIO, RunOptions::default());
+    let (_, mut simulation) = crate::simulation(SCENARIO, &RunOptions::default());
     simulation.run_to_end();
 
     let mut swarm = simulation.swarm().clone();

@@ -23,7 +23,7 @@ steps:
 - {{at: 5s, run: docker service create -d --name big --mode global --reserve-cpu 1.5 --network net app}}
 "
     );
-    let (_, mut run) = simulation(&text, RunOptions::default());
+    let (_, mut run) = simulation(&text, &RunOptions::default());
     run.run_until(SimTime::from_secs(14));
     run
 }

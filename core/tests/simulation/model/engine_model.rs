@@ -17,7 +17,7 @@ fn the_scenarios_about_engines_meet_their_expectations() {
     for entry in std::fs::read_dir(folder).expect("the folder") {
         let path = entry.expect("an entry").path();
         let text = std::fs::read_to_string(&path).expect("a text");
-        let (scenario, mut run) = simulation(&text, RunOptions::default());
+        let (scenario, mut run) = simulation(&text, &RunOptions::default());
         run.run_to_end();
         for (expectation, judgement) in scenario.expectations.iter().zip(run.judgements()) {
             judged += 1;

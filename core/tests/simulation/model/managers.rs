@@ -34,7 +34,7 @@ fn told(run: &Simulation) -> String {
 }
 
 fn check(text: &str, expected: &Expect) -> Simulation {
-    let (_, mut run) = simulation(text, RunOptions::default());
+    let (_, mut run) = simulation(text, &RunOptions::default());
     run.run_to_end();
     expected.assert_eq(&told(&run));
     run
@@ -323,7 +323,7 @@ steps:
 fn a_quiet_week_of_a_large_swarm_has_no_events() {
     let (_, mut run) = simulation(
         "cluster: {managers: 7, workers: 1000}",
-        RunOptions::default(),
+        &RunOptions::default(),
     );
     // The scheduler evaluates the initial nodes once.
     run.run_until(SimTime::from_secs(1));
@@ -435,7 +435,7 @@ steps:
 - {{at: 5s, crash: manager2}}
 {steps}"
     );
-    let (_, mut run) = simulation(&text, RunOptions::default());
+    let (_, mut run) = simulation(&text, &RunOptions::default());
     run.run_to_end();
     let ends = run.records().iter().filter_map(|record| match record.what {
         RecordKind::Exit { process, code } => Some(format!("{process}: {code} at {}", record.at)),

@@ -16,7 +16,7 @@ fn check_folder(name: &str) {
     for entry in fs::read_dir(folder).expect("the folder exists") {
         let path = entry.expect("the folder can be read").path();
         let text = fs::read_to_string(&path).expect("the file can be read");
-        let (scenario, _) = simulation(&text, RunOptions::default());
+        let (scenario, _) = simulation(&text, &RunOptions::default());
         let outcome = Outcome::of_run(&scenario, &RunOptions::default()).expect("it can be played");
         let problems: Vec<String> = outcome.problems.iter().map(ToString::to_string).collect();
         assert!(!outcome.expectations.is_empty(), "{}", path.display());
@@ -42,7 +42,7 @@ steps:
 - {at: 1s, run: docker service create -d --name web alpine false}
 - {at: 10m, run: docker service update -d --args 'sleep infinity' web}
 ";
-    let (scenario, mut run) = simulation(text, RunOptions::default());
+    let (scenario, mut run) = simulation(text, &RunOptions::default());
     run.run_to_end();
     let lines = timeline::lines(run.records(), &run.swarm().kernel.store, &scenario);
     expect_test::expect_file!["../../data/folded-loop.txt"].assert_eq(&timeline::text(&lines));

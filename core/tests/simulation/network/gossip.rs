@@ -10,7 +10,7 @@ use crate::simulation;
 
 /// The results of all clients, each with the causes of its failures.
 pub(crate) fn requests(text: &str) -> String {
-    let (_, mut run) = simulation(text, RunOptions::default());
+    let (_, mut run) = simulation(text, &RunOptions::default());
     run.run_to_end();
 
     let mut summary = String::new();
@@ -227,7 +227,7 @@ expect:
 - {{at: 40s, service: web, serving: 1}}
 "
         );
-        let (scenario, mut run) = simulation(&text, RunOptions::default());
+        let (scenario, mut run) = simulation(&text, &RunOptions::default());
         run.run_to_end();
         let problems = swarmlab_core::internal::report::problems::of(&run, &scenario.expectations);
         assert!(problems.is_empty(), "{check}: {problems:?}");

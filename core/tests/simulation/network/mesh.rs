@@ -29,7 +29,7 @@ steps:
 ";
 
 fn started() -> Simulation {
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     run.run_until(SimTime::from_secs(30));
     run
 }
@@ -127,7 +127,7 @@ steps:
 - {at: 11s, kill: slow.1}
 - {at: 30s, run: curl --max-time 1 localhost:8080}
 ";
-    let (scenario, mut run) = simulation(text, RunOptions::default());
+    let (scenario, mut run) = simulation(text, &RunOptions::default());
     run.run_to_end();
     let store = &run.swarm().kernel.store;
     let lines = swarmlab_core::internal::report::timeline::lines(run.records(), store, &scenario);

@@ -49,7 +49,7 @@ fn found(run: &mut Simulation, names: &[&str]) -> String {
 
 #[expect(clippy::needless_pass_by_value, reason = "built by `expect!`")]
 fn check(second: u64, lines: &[&str], names: &[&str], expected: Expect) {
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     run.run_until(SimTime::from_secs(30));
     for line in lines {
         typed(&mut run, line);
@@ -129,7 +129,7 @@ fn a_name_ends_with_its_last_task() {
 
 #[test]
 fn programs_print_what_theirs_print() {
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     run.run_until(SimTime::from_secs(30));
     let ps = typed_at(&mut run, "worker1", "docker ps -q --filter name=probe");
     let id = ps
@@ -181,7 +181,7 @@ fn programs_print_what_theirs_print() {
 
 #[test]
 fn each_machine_has_files_of_its_own() {
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     assert_eq!(typed_at(&mut run, "worker1", "echo one > page"), "exit 0\n");
     assert_eq!(typed_at(&mut run, "worker2", "echo two > page"), "exit 0\n");
     assert_eq!(typed_at(&mut run, "worker1", "cat page"), "exit 0\n1|one\n");

@@ -14,7 +14,7 @@ until: 300s
 ";
 
 fn started() -> Simulation {
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     run.run_until(SimTime::from_secs(1));
     run
 }

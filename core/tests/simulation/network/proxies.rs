@@ -70,7 +70,7 @@ const VIRTUAL_IP: &str = "traefik.swarm.lbswarm: 'true'";
 
 /// What the commands from 20 s on print, and what is assumed about routes.
 fn printed(text: &str) -> String {
-    let (scenario, mut run) = simulation(text, RunOptions::default());
+    let (scenario, mut run) = simulation(text, &RunOptions::default());
     run.run_to_end();
     let mut told = String::new();
     for record in run.records().iter().filter(|it| it.at.0 >= 20 * SECOND) {
@@ -269,7 +269,7 @@ traffic:
 }
 
 fn planned(text: &str) -> plan::DeploymentPlan {
-    let (scenario, mut run) = simulation(text, RunOptions::default());
+    let (scenario, mut run) = simulation(text, &RunOptions::default());
     run.run_to_end();
     let question = Deployment {
         stack: "shop".to_owned(),
@@ -453,7 +453,7 @@ fn a_plan_warns_of_changed_ports_on_old_engines() {
 fn a_maintenance_reports_each_route_and_each_global_service_that_is_out() {
     let rest = "- run: docker service create -d --name edge --mode global --constraint node.hostname==worker2 \
                 -p mode=host,published=81,target=80 nginx";
-    let (scenario, _) = simulation(&shop("", rest), RunOptions::default());
+    let (scenario, _) = simulation(&shop("", rest), &RunOptions::default());
     let question = MaintenanceOptions {
         reboot_ns: 20 * SECOND,
         order: Order::Best,
@@ -488,7 +488,7 @@ fn a_maintenance_reports_each_route_and_each_global_service_that_is_out() {
 
 #[test]
 fn a_check_sends_clients_to_the_routes() {
-    let (scenario, _) = simulation(&shop(VIRTUAL_IP, ""), RunOptions::default());
+    let (scenario, _) = simulation(&shop(VIRTUAL_IP, ""), &RunOptions::default());
     let search = Search {
         kinds: vec![Kind::Stop, Kind::Data, Kind::Gossip, Kind::Unhealthy],
         moment_count_max: 1,

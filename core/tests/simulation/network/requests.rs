@@ -38,7 +38,7 @@ steps:
 ";
 
 fn started() -> Simulation {
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     run.run_until(SimTime::from_secs(30));
     run
 }
@@ -383,7 +383,7 @@ steps:
 - {at: 1s, run: docker config create settings ./password}
 - {at: 2s, run: 'docker service create -d --name db --secret password --config source=settings,target=/etc/app.conf nginx'}
 ";
-    let (_, mut run) = simulation(text, RunOptions::default());
+    let (_, mut run) = simulation(text, &RunOptions::default());
     run.run_until(SimTime::from_secs(10));
     let mut text = String::new();
     for file in [

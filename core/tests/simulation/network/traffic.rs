@@ -32,7 +32,7 @@ steps:
 }
 
 fn played(text: &str) -> Simulation {
-    let (_, mut run) = simulation(text, RunOptions::default());
+    let (_, mut run) = simulation(text, &RunOptions::default());
     run.run_to_end();
     run
 }
@@ -342,13 +342,13 @@ fn the_trace_holds_the_numbers_of_every_second() {
     let (_, sums) = run.swarm().traffic.sums().next().expect("a client");
     assert_eq!((sent, ended), (sums.counts.sent, sums.counts.sent));
     // Pausing the run to inspect it does not change the result.
-    let (_, mut halting) = simulation(&text, RunOptions::default());
+    let (_, mut halting) = simulation(&text, &RunOptions::default());
     for step in 1..600 {
         halting.run_until(SimTime(step * 97 * MILLISECOND));
     }
     halting.run_to_end();
     assert_eq!(halting.fingerprint(), run.fingerprint());
-    let (_, mut back) = simulation(&text, RunOptions::default());
+    let (_, mut back) = simulation(&text, &RunOptions::default());
     back.run_to_end();
     back.seek(SimTime::from_secs(21));
     let early = told(&back);

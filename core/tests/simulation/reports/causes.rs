@@ -19,7 +19,7 @@ until: 90s
 steps:
 - run: docker service create -d --name web {rest}"
     );
-    let (_, mut run) = simulation(&text, RunOptions::default());
+    let (_, mut run) = simulation(&text, &RunOptions::default());
     run.run_to_end();
     run
 }
@@ -362,7 +362,7 @@ fn the_chain_of_a_counterexample_is_that_of_its_kept_scenario() {
         .counterexample
         .as_ref()
         .expect("web goes down");
-    let (_, mut run) = simulation(&story.kept.to_yaml(), RunOptions::default());
+    let (_, mut run) = simulation(&story.kept.to_yaml(), &RunOptions::default());
     run.run_to_end();
     assert_eq!(
         story.cause.as_ref().map(ToString::to_string),

@@ -8,7 +8,7 @@ use crate::simulation;
 
 /// Runs a scenario to its end and explains a task.
 fn check(scenario: &str, task: &str, expected: &Expect) {
-    let (_, mut run) = simulation(scenario, RunOptions::default());
+    let (_, mut run) = simulation(scenario, &RunOptions::default());
     run.run_to_end();
     let text = why::ask(&run, task).expect("the task").to_string();
     let (decision, _) = text.split_once("\nHistory").expect("a history");

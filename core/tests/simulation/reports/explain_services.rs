@@ -8,7 +8,7 @@ use swarmlab_core::internal::simulation::RunOptions;
 use crate::simulation;
 
 fn check(scenario: &str, names: &[&str], expected: &Expect) {
-    let (_, mut run) = simulation(scenario, RunOptions::default());
+    let (_, mut run) = simulation(scenario, &RunOptions::default());
     run.run_to_end();
 
     let answers = names.iter().map(|name| {
@@ -501,7 +501,7 @@ steps:
 - {at: 20s, run: docker node update --availability drain worker1}
 - {at: 40s, run: docker node update --availability active worker1}
 ",
-        RunOptions::default(),
+        &RunOptions::default(),
     );
     run.run_to_end();
 

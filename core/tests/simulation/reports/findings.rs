@@ -20,7 +20,7 @@ fn listed(verdict: &Verdict) -> String {
 
 /// The findings of a run, which are the same without a trace.
 fn of_run(text: &str) -> String {
-    let (scenario, _) = crate::simulation(text, RunOptions::default());
+    let (scenario, _) = crate::simulation(text, &RunOptions::default());
     let mut options = RunOptions::default();
     let mut traced = Outcome::of_run(&scenario, &options).expect("a run").verdict;
     options.untraced = true;
@@ -455,7 +455,7 @@ steps:
 - {at: 20s, run: docker stack deploy -d -c new.yml app}
 until: 90s
 ";
-    let (_, mut simulation) = crate::simulation(text, RunOptions::default());
+    let (_, mut simulation) = crate::simulation(text, &RunOptions::default());
     simulation.run_to_end();
     let store = &simulation.swarm().kernel.store;
     let mut tasks: Vec<String> = store

@@ -19,7 +19,7 @@ steps:
 
 #[test]
 fn a_worker_is_marked_as_down_because_its_manager_is_cut_off() {
-    let (_, mut run) = simulation(PARTITION, RunOptions::default());
+    let (_, mut run) = simulation(PARTITION, &RunOptions::default());
     run.run_to_end();
 
     let details = narration(&run).stops.into_iter().flat_map(|it| it.details);
@@ -33,7 +33,7 @@ fn a_run_that_forgets_its_past_is_played_again_for_its_moments() {
     let [kept, forgotten] = [false, true].map(|forget_past| {
         let mut options = RunOptions::default();
         options.forget_past = forget_past;
-        let (_, mut run) = simulation(PARTITION, options);
+        let (_, mut run) = simulation(PARTITION, &options);
         run.run_to_end();
         narration(&run)
     });
@@ -51,7 +51,7 @@ steps:
 - {at: 10s, run: docker service scale -d web=0}
 - {at: 1m, run: docker volume rm files}
 ";
-    let (_, mut run) = simulation(text, RunOptions::default());
+    let (_, mut run) = simulation(text, &RunOptions::default());
     run.run_to_end();
 
     let loss = causes::of(&run)

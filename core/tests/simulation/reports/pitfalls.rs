@@ -23,7 +23,7 @@ fn check(at_s: u64, steps: &str, expected: &Expect) {
         "cluster:\n  managers: [{{name: m1, availability: drain}}]\n  workers: 3\n\
          {IMAGES}until: 1h\nsteps:{steps}"
     );
-    let (_, mut run) = simulation(&text, RunOptions::default());
+    let (_, mut run) = simulation(&text, &RunOptions::default());
     run.run_until(SimTime::from_secs(at_s));
     let stalls = stalls::of(&run);
     // The playground shows the same ones.
@@ -169,7 +169,7 @@ files:
 steps:
 - run: docker stack deploy -d -c one.yml shop
 ";
-    let (_, mut run) = simulation(scenario, RunOptions::default());
+    let (_, mut run) = simulation(scenario, &RunOptions::default());
     run.run_until(SimTime::from_secs(10));
     expect![[r#"
         exit 1
@@ -190,7 +190,7 @@ steps:
 - {at: 20s, run: LINE}
 ";
     let told = |line: &str| {
-        let (_, mut run) = simulation(&text.replace("LINE", line), RunOptions::default());
+        let (_, mut run) = simulation(&text.replace("LINE", line), &RunOptions::default());
         run.run_to_end();
         let views = swarmlab_core::internal::report::traffic::sums(&run);
         let failures = views[0].failures.iter().map(ToString::to_string);

@@ -192,7 +192,7 @@ fn an_old_task_by_its_id() {
 images: {bad: {exits: {code: 1, after: 2s}}}
 until: 9s
 steps: [{run: docker service create -d --name web bad}]";
-    let (_, mut run) = simulation(text, RunOptions::default());
+    let (_, mut run) = simulation(text, &RunOptions::default());
     run.run_to_end();
     let context = &run.swarm().kernel;
     let first = context.store.tasks().next().expect("a task");

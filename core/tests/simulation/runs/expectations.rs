@@ -26,7 +26,7 @@ expect:
 /// A line for each expectation. The saved form of the scenario has to give the same.
 fn judge(expectations: &str) -> String {
     let play = |text: &str| {
-        let (scenario, mut run) = simulation(text, RunOptions::default());
+        let (scenario, mut run) = simulation(text, &RunOptions::default());
         run.run_to_end();
         let mut told = String::new();
         for (one, judged) in scenario.expectations.iter().zip(run.judgements()) {
@@ -42,7 +42,7 @@ fn judge(expectations: &str) -> String {
 }
 
 fn console(text: &str) -> Console {
-    Console::start(simulation(text, RunOptions::default()).0, Budget::RUN).expect("a console")
+    Console::start(simulation(text, &RunOptions::default()).0, Budget::RUN).expect("a console")
 }
 
 #[test]
@@ -159,7 +159,7 @@ fn a_service_that_crashes_costs_the_shell_seconds() {
         job: job.1 fails every 5.7s, indefinitely: task: non-zero exit (1)
         [15.001s] manager1$ "#]]
     .assert_eq(&(answer.text + &console.prompt()));
-    let (_, mut saved) = simulation(&console.saved().to_yaml(), RunOptions::default());
+    let (_, mut saved) = simulation(&console.saved().to_yaml(), &RunOptions::default());
     saved.run_to_end();
     assert_eq!(saved.fingerprint(), console.fingerprint());
 }

@@ -49,7 +49,7 @@ fn a_fork_does_not_change_its_origin() -> Result<(), Error> {
 
 #[test]
 fn what_was_done_is_done_again_on_the_way() {
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     run.run_until(SimTime::from_secs(10));
     run.act(line("docker service scale -d web=9"));
     run.run_until(SimTime::from_secs(15));
@@ -67,7 +67,7 @@ fn what_was_done_is_done_again_on_the_way() {
 
 #[test]
 fn doing_something_in_the_past_forgets_what_followed() {
-    let (_, mut run) = simulation(SCENARIO, RunOptions::default());
+    let (_, mut run) = simulation(SCENARIO, &RunOptions::default());
     run.run_until(SimTime::from_secs(10));
     run.act(line("docker service scale -d web=9"));
     run.run_until(SimTime::from_secs(18));
@@ -85,7 +85,7 @@ fn seeds_decide_ties_only_if_they_are_asked_to() {
         let mut options = RunOptions::default();
         options.seed = Some(seed);
         options.ties = Some(ties);
-        let (_, mut run) = simulation(SCENARIO, options);
+        let (_, mut run) = simulation(SCENARIO, &options);
         run.run_to_end();
         let tasks = run.swarm().kernel.store.tasks();
         tasks.map(|task| task.node_id).collect::<Vec<_>>()

@@ -23,7 +23,7 @@ expect:
 
 /// Runs a scenario. Returns a line with the result of each expectation, and the parsed scenario.
 pub(crate) fn judge(text: &str) -> (String, ParsedScenario) {
-    let (scenario, mut run) = simulation(text, RunOptions::default());
+    let (scenario, mut run) = simulation(text, &RunOptions::default());
     run.run_to_end();
 
     let mut results = String::new();

@@ -43,7 +43,7 @@ fn check(lines: &[(&str, &str)], expected: &Expect) {
         let at = index + 1;
         let _ = writeln!(text, "- {{at: {at}s, on: {on}, run: \"{line}\"}}");
     }
-    let (_, mut run) = simulation(&text, RunOptions::default());
+    let (_, mut run) = simulation(&text, &RunOptions::default());
     run.run_to_end();
     let mut told = String::new();
     for record in run.records() {

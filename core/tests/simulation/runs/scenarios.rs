@@ -39,7 +39,7 @@ pub(crate) fn files() -> Vec<(String, String)> {
 #[test]
 fn scenarios_match_their_expected_output() {
     for (name, text) in files() {
-        let (scenario, mut run) = simulation(&text, RunOptions::default());
+        let (scenario, mut run) = simulation(&text, &RunOptions::default());
         run.run_to_end();
         let store = &run.swarm().kernel.store;
         let mut told = String::new();
@@ -57,7 +57,7 @@ fn what_scenarios_expect_is_seen() {
         for ties in [Ties::ByName, Ties::Seeded] {
             let mut options = RunOptions::default();
             options.ties = Some(ties);
-            let (scenario, mut run) = simulation(&text, options);
+            let (scenario, mut run) = simulation(&text, &options);
             run.run_to_end();
             assert_eq!(run.judgements().len(), scenario.expectations.len());
             for (expectation, judgement) in scenario.expectations.iter().zip(run.judgements()) {
@@ -77,9 +77,9 @@ fn what_scenarios_expect_is_seen() {
 #[test]
 fn scenarios_read_back_as_they_were_written() {
     for (name, text) in files() {
-        let (scenario, mut run) = simulation(&text, RunOptions::default());
+        let (scenario, mut run) = simulation(&text, &RunOptions::default());
         run.run_to_end();
-        let (_, mut again) = simulation(&scenario.to_yaml(), RunOptions::default());
+        let (_, mut again) = simulation(&scenario.to_yaml(), &RunOptions::default());
         again.run_to_end();
         assert_eq!(run.fingerprint(), again.fingerprint(), "{name}");
         assert!(ParsedScenario::parse(&scenario.to_yaml()).is_ok());
@@ -89,13 +89,13 @@ fn scenarios_read_back_as_they_were_written() {
 #[test]
 fn every_moment_can_be_reached_again() {
     for (name, text) in files() {
-        let (_, mut run) = simulation(&text, RunOptions::default());
+        let (_, mut run) = simulation(&text, &RunOptions::default());
         run.run_to_end();
         let (end, fingerprint) = (run.moment(), run.fingerprint());
         for eighth in [3, 7, 1, 5, 0, 6, 2] {
             let moment = SimTime(end.time.0 / 8 * eighth);
             run.seek(moment);
-            let (_, mut straight) = simulation(&text, RunOptions::default());
+            let (_, mut straight) = simulation(&text, &RunOptions::default());
             straight.run_until(moment);
             assert_eq!(
                 run.fingerprint(),
@@ -111,7 +111,7 @@ fn every_moment_can_be_reached_again() {
 #[test]
 fn the_narrator_knows_the_name_of_every_service() {
     for (name, text) in files() {
-        let (_, mut run) = simulation(&text, RunOptions::default());
+        let (_, mut run) = simulation(&text, &RunOptions::default());
         run.run_to_end();
         for point in swarmlab_core::internal::view::narration::turning_points(&run) {
             for sentence in point.sentences.iter().map(ToString::to_string) {
@@ -129,7 +129,7 @@ images: {report: {exits: {code: 0, after: 2s}}}
 steps:
 - run: docker service create -d --name report --mode replicated-job report
 - {at: 20s, run: docker service update -d --force report}";
-    let (_, mut run) = simulation(text, RunOptions::default());
+    let (_, mut run) = simulation(text, &RunOptions::default());
     run.run_to_end();
     let points = swarmlab_core::internal::view::narration::turning_points(&run);
     let sentences = points.iter().flat_map(|it| &it.sentences);

@@ -23,7 +23,7 @@ images:
 steps:
 {rest}"
     );
-    let (_, mut run) = simulation(&text, RunOptions::default());
+    let (_, mut run) = simulation(&text, &RunOptions::default());
     run.run_until(SimTime(10 * MINUTE));
     expected.assert_eq(&stalls::render(&stalls::of(&run)));
 }
@@ -230,7 +230,7 @@ fn jobs_that_never_complete() {
 #[test]
 fn a_swarm_that_is_too_large_for_its_routing_mesh() {
     let cluster = "cluster: {managers: 1, workers: 260}\nuntil: 1h\n";
-    let (_, mut run) = simulation(cluster, RunOptions::default());
+    let (_, mut run) = simulation(cluster, &RunOptions::default());
     run.run_until(SimTime::from_secs(1));
     let mut text = String::new();
     let create = "docker service create -d --name web --replicas 3 --publish 8080:80 nginx";
@@ -322,7 +322,7 @@ steps:
 - run: docker service create -d --name web --publish 8080:80 --constraint node.hostname==late nginx
 - {at: 1s, join: late}
 ";
-    let (_, mut run) = simulation(cluster, RunOptions::default());
+    let (_, mut run) = simulation(cluster, &RunOptions::default());
     run.run_until(SimTime::from_secs(40));
     let format = "{{.Node}} {{.CurrentState}} {{.Error}}";
     let line = format!("docker service ps --no-trunc --format '{format}' web");

@@ -21,7 +21,7 @@ expect:
 ";
     let mut options = RunOptions::default();
     options.untraced = true;
-    let (_, mut run) = simulation(text, options);
+    let (_, mut run) = simulation(text, &options);
     run.run_to_end();
     assert_eq!(run.failed_line_count(), 0, "{:?}", run.failed_lines());
     let outcomes: Vec<_> = run.judgements().iter().map(|one| one.outcome).collect();
@@ -35,7 +35,7 @@ cluster: {managers: 1}
 steps:
   - {at: 1s, run: docker service create -d --name $NAME app}
 ";
-    let (_, start) = simulation(text, RunOptions::default());
+    let (_, start) = simulation(text, &RunOptions::default());
     for name in ["web", "db", "web"] {
         let mut fork = start.fork();
         fork.type_line("manager1", &format!("export NAME={name}"));
@@ -63,8 +63,8 @@ steps:
 fn untraced_runs_have_the_same_statistics_of_requests() {
     let mut options = RunOptions::default();
     options.untraced = true;
-    let (_, mut untraced) = simulation(BALANCED, options);
-    let (_, mut traced) = simulation(BALANCED, RunOptions::default());
+    let (_, mut untraced) = simulation(BALANCED, &options);
+    let (_, mut traced) = simulation(BALANCED, &RunOptions::default());
     for ms in [5_000, 10_050, 25_500, 60_000] {
         for run in [&mut untraced, &mut traced] {
             run.run_until(SimTime(ms * MILLISECOND));
@@ -77,7 +77,7 @@ fn untraced_runs_have_the_same_statistics_of_requests() {
 
 #[test]
 fn a_load_balancer_notices_a_process_that_begins_to_listen() {
-    let (_, mut run) = simulation(BALANCED, RunOptions::default());
+    let (_, mut run) = simulation(BALANCED, &RunOptions::default());
     let mut counts_at = |seconds| {
         run.run_until(SimTime::from_secs(seconds));
         let (_, sums) = run.swarm().traffic.sums().next().expect("a client");
@@ -99,7 +99,7 @@ steps:
 expect:
   - {always: {from: 5s}, service: web, serving: 1}
 ";
-    let (_, mut run) = simulation(text, RunOptions::default());
+    let (_, mut run) = simulation(text, &RunOptions::default());
     run.run_until(SimTime::from_secs(12));
     assert_eq!(run.judgements()[0].outcome, ExpectationOutcome::Fails);
 }

@@ -22,7 +22,7 @@ steps:
 {rest}",
         others.join(" ")
     );
-    let (scenario, _) = crate::simulation(&text, RunOptions::default());
+    let (scenario, _) = crate::simulation(&text, &RunOptions::default());
     let question = MaintenanceOptions {
         reboot_ns: 20 * SECOND,
         order: Order::Given(["worker9", "worker10", "worker11"].map(String::from).into()),

@@ -325,7 +325,7 @@ files:
   s.yml: 'services: {{dns: {{image: dns, ports: {written:?}}}}}'",
                 running.join(", ")
             ),
-            RunOptions::default(),
+            &RunOptions::default(),
         );
         run.run_until(SimTime::from_secs(30));
         let question = Deployment {

@@ -408,7 +408,10 @@ fn edited_texts_are_saved_and_an_unchanged_note_stays_with_its_step() {
     let saved = parsed(&texts.clone().apply(scenario).unwrap().to_yaml());
     assert_eq!(ExperimentTexts::of(&saved), texts);
     assert_eq!(
-        saved.steps[1].note.as_ref().map(|it| it.english()),
+        saved.steps[1]
+            .note
+            .as_ref()
+            .map(swarmlab_core::run::scenario::lesson::Translated::english),
         Some("Somebody pulls the plug.")
     );
 

@@ -17,7 +17,7 @@ files:
         deploy: {{mode: {mode}, replicas: {workers}, placement: {{max_replicas_per_node: 1}}}}
 until: 1m"
     );
-    let (scenario, mut run) = crate::simulation(&text, RunOptions::default());
+    let (scenario, mut run) = crate::simulation(&text, &RunOptions::default());
     run.run_to_end();
     let deployment = Deployment {
         stack: "s".to_owned(),

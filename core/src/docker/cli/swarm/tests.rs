@@ -73,7 +73,7 @@ fn ways_into_a_swarm_and_out_of_it() {
         CommandOutput::refused(
             "invalid availability \"off\", only active, pause and drain are supported"
         )
-        .as_mistake()
+        .into_mistake()
     );
 }
 

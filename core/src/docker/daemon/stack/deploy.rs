@@ -330,7 +330,7 @@ impl StackDeployer<'_> {
         let client = &self.swarm.kernel.client;
         let content = client
             .read(&file.file)
-            .map_err(|why| CommandOutput::refused(why).as_mistake())?;
+            .map_err(|why| CommandOutput::refused(why).into_mistake())?;
         let data = Arc::from(crate::shell::file_bytes(content));
         Ok(T::new(
             file.annotations.clone(),

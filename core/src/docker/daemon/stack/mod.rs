@@ -86,7 +86,7 @@ fn refused(context: &Context, error: &ComposeError) -> CommandOutput {
     };
     let mut outcome = CommandOutput::from(why)
         .with_hint(error.hint())
-        .as_mistake();
+        .into_mistake();
     outcome.stderr.insert_str(0, &error.notices);
     outcome
 }

@@ -3,6 +3,7 @@
 use expect_test::expect;
 use proptest::prelude::*;
 
+use super::chart::ChartRow;
 use super::*;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::availability::running::Point;

@@ -464,7 +464,11 @@ impl<'s> TimelineBuilder<'s> {
             && (step.at < record.at || (step.at == record.at && !is_change))
         {
             self.steps_noted += 1;
-            if let Some(note) = step.note.as_ref().map(|it| it.english()) {
+            if let Some(note) = step
+                .note
+                .as_ref()
+                .map(super::super::scenario::lesson::Translated::english)
+            {
                 self.push(step.at, EntryKind::Note, note.trim().to_owned());
             }
         }

@@ -5,7 +5,6 @@
 use expect_test::expect;
 
 use super::check;
-use crate::run::scenario::{Action, ParsedScenario};
 
 #[test]
 fn steps_are_validated() {

@@ -129,7 +129,7 @@ impl Stage {
         let example = &self.machines.setup(client).name;
         let hint = format!("name a simulated machine, such as {example}");
         CommandOutput::refused(error)
-            .as_mistake()
+            .into_mistake()
             .with_hint(Some(hint))
     }
 

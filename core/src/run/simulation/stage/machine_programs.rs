@@ -174,7 +174,7 @@ impl Stage {
         arguments: &[String],
         input: Option<Arc<str>>,
     ) -> Result<MachineReply, CommandOutput> {
-        let call = SshCall::parse(arguments).map_err(|why| no_connection(&why).as_mistake())?;
+        let call = SshCall::parse(arguments).map_err(|why| no_connection(&why).into_mistake())?;
         if let Some(why) = call.unsupported {
             return Err(CommandOutput::not_simulated(format!("ssh: {why}")));
         }
@@ -182,7 +182,7 @@ impl Stage {
         let machines = self.reach(client, &call.host)?;
         let [machine] = machines[..] else {
             let why = format!("{} names {} nodes; choose one", call.host, machines.len());
-            return Err(no_connection(&why).as_mistake());
+            return Err(no_connection(&why).into_mistake());
         };
         self.check_power(machine, &call.host)?;
 
@@ -190,7 +190,7 @@ impl Stage {
         let line = match (call.command.as_str(), &input) {
             ("", None) => {
                 let why = "a step cannot log in; write `ssh NODE COMMAND`, or give it `on: NODE`";
-                return Err(no_connection(why).as_mistake());
+                return Err(no_connection(why).into_mistake());
             }
             ("", Some(_)) => Line::from("sh"),
             (command, _) => Line::from(command),
@@ -203,7 +203,7 @@ impl Stage {
     /// Returns the machines of an address after `@` or `ssh`, or the error of that program.
     fn reach(&self, client: Machine, address: &str) -> Result<Vec<Machine>, CommandOutput> {
         self.addressees(&self.machines.setup(client).name, address)
-            .map_err(|why| no_connection(&why.to_string()).as_mistake())
+            .map_err(|why| no_connection(&why.to_string()).into_mistake())
     }
 
     /// Fails as `ssh` does if a machine is off. `address` is how the user has named it.
@@ -226,7 +226,7 @@ impl Stage {
         usage: TargetUse,
     ) -> Result<MachineReply, CommandOutput> {
         if nodes.is_empty() {
-            return Err(CommandOutput::refused("this needs the name of a node").as_mistake());
+            return Err(CommandOutput::refused("this needs the name of a node").into_mistake());
         }
         let names = self
             .resolve_and_remember(&nodes.join("+"), usage)

@@ -346,7 +346,7 @@ impl Stage {
 
         let Some(machine) = machine else {
             let refusal = CommandOutput::refused(format!("there is no node called {on}"));
-            self.end_program(process, &refusal.as_mistake());
+            self.end_program(process, &refusal.into_mistake());
             return None;
         };
         if node.is_some_and(|node| !self.swarm.has_power(node)) {

@@ -10,7 +10,7 @@ mod document;
 mod result;
 mod telling;
 
+pub(crate) use board::BoardRun;
 pub use board::ExperimentBoard;
-pub(crate) use board::{BoardAnswer, BoardFact, BoardHeadline, BoardRun};
 pub(crate) use document::titled;
 pub use result::ExperimentResult;

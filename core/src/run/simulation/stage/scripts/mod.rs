@@ -838,7 +838,7 @@ fn script_of(line: &Line) -> Result<Arc<Script>, CommandOutput> {
     let script = line.parsed().map_err(|error| {
         CommandOutput::from(error.clone().after("sh"))
             .with_exit_code(SYNTAX_ERROR)
-            .as_mistake()
+            .into_mistake()
     })?;
     Ok(at_node::hand_over_pipelines(line).unwrap_or_else(|| Arc::clone(script)))
 }
@@ -852,12 +852,12 @@ fn program_failure_of(
     match snag {
         Snag::Unsupported(why) => Some(CommandOutput::not_simulated(why)),
         Snag::Limit(why) => Some(CommandOutput::not_simulated(why)),
-        Snag::Syntax(why) => Some(CommandOutput::from(why.clone()).as_mistake()),
+        Snag::Syntax(why) => Some(CommandOutput::from(why.clone()).into_mistake()),
         Snag::MissingFile(path) | Snag::MissingScript(path)
             if !is_in_container && shell.is_mistaken() && !shell.handles_failure() =>
         {
             let error = format!("{path}: No such file or directory");
-            Some(CommandOutput::refused(error).as_mistake())
+            Some(CommandOutput::refused(error).into_mistake())
         }
         _ => None,
     }
