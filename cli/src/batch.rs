@@ -8,11 +8,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::time::{Duration, Instant};
 
+use swarmlab_core::internal::batch::{Batch, BatchInput, Cursor, Invalid, Shard};
 use swarmlab_core::internal::diagnostic::Diagnostics;
-use swarmlab_core::internal::explore::batch::{Batch, BatchInput, Cursor, Invalid, Shard};
-use swarmlab_core::internal::explore::sweep::Variation;
 use swarmlab_core::internal::project::is_stack_file;
 use swarmlab_core::internal::shell::quoted;
+use swarmlab_core::internal::sweep::Variation;
 use swarmlab_core::scenario::{ParsedScenario, Setting};
 
 use crate::args::{Color, Engine, Overrides, Parts};

@@ -7,9 +7,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
+use swarmlab_core::internal::batch::{self, Invalid};
 use swarmlab_core::internal::course::Exercise;
 use swarmlab_core::internal::diagnostic::Diagnostics;
-use swarmlab_core::internal::explore::batch::{self, Invalid};
 use swarmlab_core::internal::scenario::{ParsedScenario, Setting};
 use swarmlab_core::internal::shell::quoted;
 use swarmlab_core::internal::simulation::{Budget, RunOptions};

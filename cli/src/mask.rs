@@ -9,8 +9,8 @@ use std::io;
 use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use swarmlab_core::internal::explore::sweep::Variation;
 use swarmlab_core::internal::mask::{KnownValues, ValueMask};
+use swarmlab_core::internal::sweep::Variation;
 
 #[derive(Default)]
 struct CommandMask {

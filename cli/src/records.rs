@@ -5,8 +5,8 @@ use std::fs::{File, TryLockError};
 use std::io::{self, BufRead, BufReader, BufWriter, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 
+use swarmlab_core::internal::batch::{Batch, Header, Merge};
 use swarmlab_core::internal::encoding::TextEncoding;
-use swarmlab_core::internal::explore::batch::{Batch, Header, Merge};
 
 use crate::files::{self, BYTE_ORDER_MARK, explained};
 use crate::output::complain;

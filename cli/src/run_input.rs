@@ -5,12 +5,12 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use swarmlab_core::experiment::Experiment;
+use swarmlab_core::internal::batch::BatchInput;
 use swarmlab_core::internal::diagnostic::Diagnostics;
-use swarmlab_core::internal::explore::batch::BatchInput;
-use swarmlab_core::internal::explore::sweep::Variation;
 use swarmlab_core::internal::project::StackProject;
 use swarmlab_core::internal::report::document::ShortNames;
 use swarmlab_core::internal::shell::quoted;
+use swarmlab_core::internal::sweep::Variation;
 use swarmlab_core::scenario::{ParsedScenario, Setting};
 use swarmlab_core::simulation::{Budget, RunOptions, Simulation};
 

@@ -4,8 +4,8 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
+use swarmlab_core::internal::batch::BatchInput;
 use swarmlab_core::internal::diagnostic::Diagnostics;
-use swarmlab_core::internal::explore::batch::BatchInput;
 use swarmlab_core::internal::project::{StackProject, StackReview, is_stack_file};
 use swarmlab_core::internal::shell::quoted;
 use swarmlab_core::scenario::{ParsedScenario, Setting};

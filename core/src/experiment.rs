@@ -17,7 +17,7 @@
 //! # Ok::<(), swarmlab_core::values::Diagnostics>(())
 //! ```
 
-pub use crate::tools::experiment::{
+pub use crate::tools::what_if::experiment::{
     CellOutcome, Experiment, ExperimentResult, FactTopic, MeasuredTopic, OutcomeCell, OutcomeFact,
     OutcomeRow, RunOutcome, ShownRun, StatedRule, SwarmRule, Timetable, VariantOutcome,
 };

@@ -1,8 +1,8 @@
 //! What the program, the bindings and the tests of this workspace need beyond the documented
 //! modules. Any of it can change in any version.
 //!
-//! A path here is that of the item without its layer. List an item when a crate begins to use it,
-//! and remove it with its last use, so that the compiler can tell which code is dead.
+//! Each module here is named after the one that has its items. List an item when a crate begins to
+//! use it, and remove it with its last use, so that the compiler can tell which code is dead.
 
 pub mod agent {
     pub use crate::node::agent::{Agent, Container, LogLine, container_id};
@@ -25,8 +25,12 @@ pub mod availability {
     }
 }
 
+pub mod batch {
+    pub use crate::tools::batch::{Batch, BatchInput, Cursor, Header, Invalid, Merge, Shard, load};
+}
+
 pub mod cases {
-    pub use crate::tools::cases::{
+    pub use crate::tools::lab::cases::{
         DrawnOperation, PlacementCases, ServiceFeature, placements, placements_on,
     };
 }
@@ -45,8 +49,34 @@ pub mod chance {
     };
 }
 
+pub mod check {
+    pub use crate::tools::check::conclusion::failures::document::document;
+    pub use crate::tools::check::conclusion::failures::findings::Findings;
+    pub use crate::tools::check::conclusion::failures::summary::{CauseView, Sheet};
+    pub use crate::tools::check::conclusion::operations::findings::SequenceFindings;
+    pub use crate::tools::check::conclusion::operations::view::{StoriesView, StorySearch};
+    pub use crate::tools::check::conclusion::report::Extent;
+    pub use crate::tools::check::conclusion::table::{ServiceCell, ServiceHarm};
+    pub use crate::tools::check::conclusion::{
+        ListedSearch, RemedyJob, ReportRequest, ReviewedInput, SearchReport, conclude,
+        conclude_in_full,
+    };
+    pub use crate::tools::check::failures::batch::CaseBatch;
+    pub use crate::tools::check::failures::check::{CaseResult, Check, Search};
+    pub use crate::tools::check::failures::player::CheckPlayer;
+    pub use crate::tools::check::operations::SequenceSearch;
+    pub use crate::tools::check::operations::batch::SequenceBatch;
+    pub use crate::tools::check::operations::play::SequenceResult;
+    pub use crate::tools::check::requirements::fault::{Kind, TimedFault};
+    pub use crate::tools::check::rounds::GoOn;
+}
+
 pub mod collections {
     pub use crate::base::collections::{BTreeMap, StableSort};
+}
+
+pub mod compare {
+    pub use crate::tools::what_if::compare::{Both, Comparing, Comparison, ComparisonView, render};
 }
 
 pub mod console {
@@ -74,17 +104,17 @@ pub mod control {
 }
 
 pub mod course {
-    pub use crate::tools::course::{
+    pub use crate::tools::teach::course::{
         Error, Exercise, Goal, GoalState, GoalSubject, LANGUAGES, LessonReport, LessonVerdict,
         LessonView, goals, title, type_lines, verdict,
     };
 
     pub mod author {
-        pub use crate::tools::course::author::{Draft, DraftTexts, differences, lesson};
+        pub use crate::tools::teach::course::author::{Draft, DraftTexts, differences, lesson};
     }
 
     pub mod marks {
-        pub use crate::tools::course::marks::{Mark, MarkedSession, session_bytes_max};
+        pub use crate::tools::teach::course::marks::{Mark, MarkedSession, session_bytes_max};
     }
 }
 
@@ -145,7 +175,7 @@ pub mod escape {
 }
 
 pub mod experiment {
-    pub use crate::tools::experiment::{
+    pub use crate::tools::what_if::experiment::{
         CommentText, Experiment, ExperimentBoard, ExperimentEdit, ExperimentPlayback,
         ExperimentResult, ExperimentTexts, ExperimentView, FactTopic, MeasuredTopic, OutcomeGap,
         PlaybackStop, ShownRun, TimetableCell, TimetableRow, TimetableRowKind, VariantNumber,
@@ -153,70 +183,12 @@ pub mod experiment {
     };
 }
 
-pub mod explore {
-    pub mod batch {
-        pub use crate::tools::explore::batch::{
-            Batch, BatchInput, Cursor, Header, Invalid, Merge, Shard, load,
-        };
-    }
-
-    pub mod check {
-        pub use crate::tools::explore::check::{CaseResult, Check, CheckPlayer, Search};
-    }
-
-    pub mod check_batch {
-        pub use crate::tools::explore::check_batch::CaseBatch;
-    }
-
-    pub mod compare {
-        pub use crate::tools::explore::compare::{
-            Both, Comparing, Comparison, ComparisonView, render,
-        };
-    }
-
-    pub mod conclusion {
-        pub use crate::tools::explore::conclusion::{
-            ListedSearch, RemedyJob, ReportRequest, ReviewedInput, SearchReport, conclude,
-            conclude_in_full,
-        };
-    }
-
-    pub mod document {
-        pub use crate::tools::explore::document::{Extent, document};
-    }
-
-    pub mod fault {
-        pub use crate::tools::explore::fault::{Kind, TimedFault};
-    }
-
-    pub mod findings {
-        pub use crate::tools::explore::findings::{Findings, ServiceCell, ServiceHarm};
-    }
-
-    pub mod sequences {
-        pub use crate::tools::explore::sequences::{
-            GoOn, SequenceBatch, SequenceFindings, SequenceResult, SequenceSearch, StoriesView,
-            StorySearch,
-        };
-    }
-
-    pub mod summary {
-        pub use crate::tools::explore::summary::{CauseView, Sheet};
-    }
-
-    pub mod sweep {
-        pub use crate::tools::explore::sweep::{
-            Summary, Sweep, SweepBatch, SweepPlayer, SweepRecord, Variation, mistakes,
-        };
-    }
-}
-
 pub mod ids {
     pub use crate::base::ids::{IdTexts, NodeId, ServiceId, TaskId, VolumeId};
 }
 
 pub mod import {
-    pub use crate::tools::import::{
+    pub use crate::tools::deploy::import::{
         EarlierImport, ImportSummary, ImportView, InspectOutput, import, may_hold_secrets,
         shows_credentials, unnamed_networks,
     };
@@ -232,8 +204,15 @@ pub mod lab {
     };
 }
 
+pub mod lint {
+    pub use crate::tools::deploy::lint::{
+        FixedFile, LintOptions, LintReport, LintView, explanation,
+    };
+    pub use crate::tools::deploy::project::lint_kinds::reported_kinds;
+}
+
 pub mod maintenance {
-    pub use crate::tools::maintenance::{
+    pub use crate::tools::deploy::maintenance::{
         Error, Maintenance, MaintenanceOptions, Order, OrderBy, Rehearsal, best, document,
         document_without_script,
     };
@@ -290,7 +269,7 @@ pub mod orchestrator {
 }
 
 pub mod pages {
-    pub use crate::tools::pages::{
+    pub use crate::tools::teach::pages::{
         BlockFailure, BlockRun, MarkdownPage, PageBlock, PageRepair, PageRepairKind,
         PlaceholderKind, PlayedPage, ShownReason, has_failed,
     };
@@ -298,9 +277,9 @@ pub mod pages {
 
 pub mod plan {
     #[cfg(feature = "schema")]
-    pub use crate::tools::plan::json_schema;
+    pub use crate::tools::deploy::plan::json_schema;
 
-    pub use crate::tools::plan::{
+    pub use crate::tools::deploy::plan::{
         Deployment, DeploymentPlan, PlanOptions, RiskKind, SettledCluster, document, likely_stack,
         plan_in_session, render,
     };
@@ -313,16 +292,10 @@ pub mod playground_schema {
 }
 
 pub mod project {
-    pub use crate::tools::project::{
+    pub use crate::tools::deploy::project::{
         CheckedInput, ProjectFacts, ProjectFile, ReportSubject, StackProject, StackReview,
         conclude_reviewed, is_stack_candidate, is_stack_file,
     };
-
-    pub mod lint {
-        pub use crate::tools::project::lint::{
-            FixedFile, LintOptions, LintReport, LintView, explanation, reported_kinds,
-        };
-    }
 }
 
 pub mod raft {
@@ -461,7 +434,7 @@ pub mod simulation {
 }
 
 pub mod sizing {
-    pub use crate::tools::sizing::{Lose, ResizableCluster, Sizing, document, size};
+    pub use crate::tools::deploy::sizing::{Lose, ResizableCluster, Sizing, document, size};
 }
 
 pub mod store {
@@ -470,6 +443,12 @@ pub mod store {
 
 pub mod swarm {
     pub use crate::swarm::Swarm;
+}
+
+pub mod sweep {
+    pub use crate::tools::what_if::sweep::{
+        Summary, Sweep, SweepBatch, SweepPlayer, SweepRecord, Variation, mistakes,
+    };
 }
 
 pub mod text_layout {

@@ -30,8 +30,11 @@ pub use crate::run::report::why::{
     NodeExplanation, PlacementEvent, PlacementEventKind, ServiceExplanation, Why,
 };
 pub use crate::state::message::Message;
-pub use crate::tools::explore::findings::{Finding, WayOdds};
-pub use crate::tools::explore::sequences::{Coverage, SequenceFinding, StoryStep};
-pub use crate::tools::maintenance::Maintenance;
-pub use crate::tools::plan::DeploymentPlan;
-pub use crate::tools::sizing::Sizing;
+pub use crate::tools::check::conclusion::counterexample::StoryStep;
+pub use crate::tools::check::conclusion::failures::findings::Finding;
+pub use crate::tools::check::conclusion::failures::odds::WayOdds;
+pub use crate::tools::check::conclusion::operations::findings::SequenceFinding;
+pub use crate::tools::check::operations::tree::Coverage;
+pub use crate::tools::deploy::maintenance::Maintenance;
+pub use crate::tools::deploy::plan::DeploymentPlan;
+pub use crate::tools::deploy::sizing::Sizing;

@@ -10,17 +10,14 @@ use std::sync::{Arc, Mutex, PoisonError};
 use pyo3::prelude::*;
 use serde_json::json;
 use swarmlab::records::{Journal, first_record, set_aside_superseded};
-use swarmlab_core::internal::explore::batch::{self, Batch as _, Cursor, Invalid, Shard};
-use swarmlab_core::internal::explore::check::{CaseResult, Search};
-use swarmlab_core::internal::explore::check_batch::CaseBatch;
-use swarmlab_core::internal::explore::document::{Extent, document};
-use swarmlab_core::internal::explore::fault::Kind;
-use swarmlab_core::internal::explore::findings;
-use swarmlab_core::internal::explore::sequences::{
-    GoOn, SequenceBatch, SequenceResult, SequenceSearch,
+use swarmlab_core::internal::batch::{self, Batch as _, Cursor, Invalid, Shard};
+use swarmlab_core::internal::check::{
+    CaseBatch, CaseResult, Extent, GoOn, Kind, Search, SequenceBatch, SequenceResult,
+    SequenceSearch, document,
 };
-use swarmlab_core::internal::explore::sweep::{self, Summary, Sweep, SweepBatch, Variation};
 use swarmlab_core::internal::project::conclude_reviewed;
+use swarmlab_core::internal::sweep::{self, Summary, Sweep, SweepBatch, Variation};
+use swarmlab_core::lab;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Budget;
 
@@ -515,7 +512,7 @@ impl Results {
 }
 
 #[pyclass(frozen, module = "docker_swarmlab._native")]
-pub(crate) struct Findings(Masked<findings::Findings>);
+pub(crate) struct Findings(Masked<lab::Findings>);
 
 #[pymethods]
 impl Findings {

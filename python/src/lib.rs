@@ -1,4 +1,4 @@
-//! `docker_swarmlab._native`: `lab` and `explore::batch` of the core, for Python.
+//! `docker_swarmlab._native`: `lab` and `batch` of the core, for Python.
 //!
 //! Structured results cross as JSON, and the Python package gives them types. Every call that
 //! simulates releases the GIL.

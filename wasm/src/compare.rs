@@ -1,6 +1,6 @@
 //! Compares two scenarios that the playground shows side by side.
 
-use swarmlab_core::internal::explore::compare::{Comparing, ComparisonView};
+use swarmlab_core::internal::compare::{Comparing, ComparisonView};
 use swarmlab_core::internal::time::SimTime;
 use swarmlab_core::simulation::RunOptions;
 use wasm_bindgen::prelude::*;

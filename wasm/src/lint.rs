@@ -1,6 +1,6 @@
 //! `swarmlab lint` for the playground.
 
-use swarmlab_core::internal::project::lint::LintView;
+use swarmlab_core::internal::lint::LintView;
 use wasm_bindgen::prelude::*;
 
 use crate::to_json;

@@ -1,12 +1,10 @@
 //! `swarmlab check` for the playground: finds faults that break a scenario, run by run, so that a
 //! page can show the progress.
 
-use swarmlab_core::internal::diagnostic::Diagnostics;
-use swarmlab_core::internal::explore::check::{
-    CaseResult, Check, CheckPlayer, Search as SearchOptions,
+use swarmlab_core::internal::check::{
+    CaseResult, CauseView, Check, CheckPlayer, Findings, Search as SearchOptions, Sheet,
 };
-use swarmlab_core::internal::explore::findings::Findings;
-use swarmlab_core::internal::explore::summary::{CauseView, Sheet};
+use swarmlab_core::internal::diagnostic::Diagnostics;
 use swarmlab_core::internal::project::{CheckedInput, conclude_reviewed};
 use swarmlab_core::simulation::RunOptions;
 use wasm_bindgen::prelude::*;

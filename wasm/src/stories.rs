@@ -1,6 +1,6 @@
 //! `swarmlab check --depth` for the playground.
 
-use swarmlab_core::internal::explore::sequences::{SequenceSearch, StorySearch};
+use swarmlab_core::internal::check::{SequenceSearch, StorySearch};
 use wasm_bindgen::prelude::*;
 
 use crate::{scenario_error, to_json};

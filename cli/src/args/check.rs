@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::builder::{ArgPredicate, PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
-use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::check::Kind;
 
 use super::sections::OUTPUT;
 use super::{Overrides, Parts, ReportFile, ReportFormat, duration, report_file};

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use swarmlab_core::internal::explore::batch::Shard;
+use swarmlab_core::internal::batch::Shard;
 
 pub(super) const HELP: &str = "\
 Prints the runs in order, byte for byte as --format jsonl prints them without --shard.

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use swarmlab_core::experiment::{Experiment, MeasuredTopic};
-use swarmlab_core::internal::explore::sweep::Variation;
+use swarmlab_core::internal::sweep::Variation;
 use swarmlab_core::internal::time::SimTime;
 
 use super::sections::OUTPUT;

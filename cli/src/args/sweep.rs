@@ -1,7 +1,7 @@
 //! Arguments of `swarmlab sweep`.
 
 use clap::{Args, ValueEnum};
-use swarmlab_core::internal::explore::sweep::Variation;
+use swarmlab_core::internal::sweep::Variation;
 
 use super::{Overrides, Parts};
 

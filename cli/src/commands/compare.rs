@@ -6,7 +6,7 @@ use std::path::Path;
 use std::slice;
 
 use serde::Serialize;
-use swarmlab_core::internal::explore::compare::{self, Both, Comparing, Comparison};
+use swarmlab_core::internal::compare::{self, Both, Comparing, Comparison};
 use swarmlab_core::internal::report::problems::Problem;
 use swarmlab_core::internal::report::verdict::Verdict;
 use swarmlab_core::scenario::{ParsedScenario, Setting};

@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use swarmlab_core::internal::diagnostic::{Code, nearest};
-use swarmlab_core::internal::project::lint;
+use swarmlab_core::internal::lint;
 use swarmlab_core::internal::report::finding::FindingKind;
 
 use crate::args::{Color, Diagnostic};

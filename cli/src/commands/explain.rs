@@ -3,11 +3,11 @@
 use std::io::{self, Write as _};
 
 use serde::Serialize;
-use swarmlab_core::internal::explore::sweep::Variation;
 use swarmlab_core::internal::project::StackProject;
 use swarmlab_core::internal::report::verdict::{Assumption, AssumptionKind};
 use swarmlab_core::internal::report::why;
 use swarmlab_core::internal::shell::quoted;
+use swarmlab_core::internal::sweep::Variation;
 use swarmlab_core::simulation::Simulation;
 
 use crate::args::{Color, Explain, ExplainFormat};

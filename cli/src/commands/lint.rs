@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anstyle::{AnsiColor, Style};
 use similar::TextDiff;
-use swarmlab_core::internal::project::lint::{FixedFile, LintOptions, LintReport};
+use swarmlab_core::internal::lint::{FixedFile, LintOptions, LintReport};
 use swarmlab_core::internal::report::document::Rating;
 
 use crate::args::{self, Color, ReportFormat};

@@ -34,13 +34,13 @@ pub(crate) fn run(arguments: &Schema) -> io::Result<ExitCode> {
 /// All schemas by name, derived from the types that are read and written.
 #[cfg(feature = "schema")]
 pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
+    use swarmlab_core::internal::check::Findings;
+    use swarmlab_core::internal::check::SequenceFindings;
     use swarmlab_core::internal::course::marks::MarkedSession;
-    use swarmlab_core::internal::explore::findings::Findings;
-    use swarmlab_core::internal::explore::sequences::SequenceFindings;
+    use swarmlab_core::internal::lint::LintReport;
     use swarmlab_core::internal::maintenance::Maintenance;
     use swarmlab_core::internal::plan;
     use swarmlab_core::internal::project::ProjectFacts;
-    use swarmlab_core::internal::project::lint::LintReport;
     use swarmlab_core::internal::report::schema;
     use swarmlab_core::internal::report::why::{NodeExplanation, ServiceExplanation, Why};
     use swarmlab_core::internal::sizing::Sizing;

@@ -8,9 +8,9 @@ use serde::Serialize;
 use serde_json::Value;
 use serde_json::value::RawValue;
 use swarmlab_core::internal::escape;
-use swarmlab_core::internal::explore::sweep::{self, Summary, Sweep, SweepBatch};
 use swarmlab_core::internal::report::json::SCHEMA_VERSION;
 use swarmlab_core::internal::report::verdict::Assumption;
+use swarmlab_core::internal::sweep::{self, Summary, Sweep, SweepBatch};
 
 use crate::args::{self, Color, SweepFormat};
 use crate::batch::{self, End, Sink};

@@ -8,11 +8,14 @@ use crate::run::scenario::Verb;
 use crate::run::view::{self, incremental, mechanism, narration, reasons, requests};
 use crate::state::message;
 use crate::state::model::TaskState;
-use crate::tools::course::{self, author};
-use crate::tools::experiment;
-use crate::tools::explore::{ClientRemedy, compare, findings, sequences, summary};
-use crate::tools::import::ImportView;
-use crate::tools::{pages, project};
+use crate::tools::check::conclusion::failures::remedy::{CheckRemedy, ClientRemedy};
+use crate::tools::check::conclusion::failures::summary;
+use crate::tools::check::conclusion::operations::view::{RemedyView, StoriesView};
+use crate::tools::deploy::import::ImportView;
+use crate::tools::deploy::{lint, project};
+use crate::tools::teach::course::{self, author};
+use crate::tools::teach::pages;
+use crate::tools::what_if::{compare, experiment};
 
 /// The JSON Schema of every type that is sent to a page, by name. Also every message with the types
 /// of its parameters, for translations, the faults of nodes, and the task states.
@@ -40,8 +43,8 @@ fn definitions() -> Map<String, Value> {
     generator.subschema_for::<requests::Pulse>();
     generator.subschema_for::<summary::Sheet>();
     generator.subschema_for::<summary::CauseView>();
-    generator.subschema_for::<sequences::StoriesView>();
-    generator.subschema_for::<sequences::RemedyView>();
+    generator.subschema_for::<StoriesView>();
+    generator.subschema_for::<RemedyView>();
     generator.subschema_for::<ImportView>();
     generator.subschema_for::<document::DocumentView>();
     generator.subschema_for::<compare::ComparisonView>();
@@ -51,7 +54,7 @@ fn definitions() -> Map<String, Value> {
     generator.subschema_for::<experiment::ExperimentPlayback>();
     generator.subschema_for::<experiment::ExperimentTexts>();
     generator.subschema_for::<experiment::VariantNumber>();
-    generator.subschema_for::<project::lint::LintView>();
+    generator.subschema_for::<lint::LintView>();
     generator.subschema_for::<course::LessonView>();
     generator.subschema_for::<course::Goal>();
     generator.subschema_for::<course::AccountEntry>();
@@ -61,7 +64,7 @@ fn definitions() -> Map<String, Value> {
     generator.subschema_for::<pages::PageStep>();
     generator.subschema_for::<pages::PageRepair>();
     generator.subschema_for::<ClientRemedy>();
-    generator.subschema_for::<findings::CheckRemedy>();
+    generator.subschema_for::<CheckRemedy>();
     generator.subschema_for::<narration::TurningPoint>();
     generator.subschema_for::<narration::Narration>();
     generator.subschema_for::<mechanism::ControlLoop>();

@@ -27,13 +27,17 @@ const EXPORTS: [&str; 11] = [
 ];
 const CORE: &str = "core/src/";
 /// The folders within layers whose own modules have an order too.
-const NESTED: [&str; 6] = [
-    "tools/explore",
-    "tools/variants",
-    "tools/variants/facts",
-    "tools/variants/table",
-    "tools/variants/answer",
-    "tools/variants/report",
+const NESTED: [&str; 10] = [
+    "tools/advice",
+    "tools/deploy",
+    "tools/teach",
+    "tools/what_if",
+    "tools/check",
+    "tools/what_if/variants",
+    "tools/what_if/variants/facts",
+    "tools/what_if/variants/table",
+    "tools/what_if/variants/answer",
+    "tools/what_if/variants/report",
 ];
 /// The texts before the two lists of a header.
 const MAY_USE: &str = "May use:";
@@ -305,7 +309,7 @@ mod tests {
         let layers = Layers::read(|name| {
             Ok(match name {
                 "core/src/base/mod.rs" => format!("{MAY_USE} nothing. {MODULES} `time`, `ids`."),
-                "core/src/tools/explore/mod.rs" => format!("{MODULES} `first`, `second`."),
+                "core/src/tools/check/mod.rs" => format!("{MODULES} `first`, `second`."),
                 _ => format!("{MAY_USE} `base`."),
             })
         })
@@ -338,21 +342,9 @@ mod tests {
             ),
             ("node/agent.rs", "//! See [`crate::swarm`].", 0),
             ("node/agent/tests.rs", "use crate::swarm::Swarm;", 0),
-            (
-                "tools/explore/second/a.rs",
-                "use super::super::first::X;",
-                0,
-            ),
-            (
-                "tools/explore/first/a.rs",
-                "use super::super::second::X;",
-                1,
-            ),
-            (
-                "tools/explore/second/a.rs",
-                "use super::super::public::X;",
-                1,
-            ),
+            ("tools/check/second/a.rs", "use super::super::first::X;", 0),
+            ("tools/check/first/a.rs", "use super::super::second::X;", 1),
+            ("tools/check/second/a.rs", "use super::super::public::X;", 1),
             ("cellar.rs", "", 1),
         ];
         for (name, text, expected) in cases {

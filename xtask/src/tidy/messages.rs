@@ -24,7 +24,7 @@ const ACCESSES: [MessageAccess; 2] = [
         ],
         allowed: &[
             // Stored runs only have the messages of their facts.
-            "tools/sweep/stored_value.rs",
+            "tools/what_if/sweep/stored_value.rs",
             // Its codes are those of diagnostics.
             "base/yaml/decode.rs",
         ],
@@ -34,8 +34,8 @@ const ACCESSES: [MessageAccess; 2] = [
         // These fold the lines of a report that would read alike.
         allowed: &[
             "run/report/verdict/ranking.rs",
-            "tools/project/lint/report.rs",
-            "tools/variants/table/causes.rs",
+            "tools/deploy/lint/report.rs",
+            "tools/what_if/variants/table/causes.rs",
         ],
     },
 ];
@@ -75,8 +75,11 @@ mod tests {
     #[test]
     fn only_readers_of_stored_results_look_into_messages() {
         let count_in = |name| findings(name, "let sent = value.arg(name);").len();
-        assert_eq!(count_in("core/src/tools/variants/table/causes.rs"), 1);
-        assert_eq!(count_in("core/src/tools/sweep/stored_value.rs"), 0);
+        assert_eq!(
+            count_in("core/src/tools/what_if/variants/table/causes.rs"),
+            1
+        );
+        assert_eq!(count_in("core/src/tools/what_if/sweep/stored_value.rs"), 0);
         assert_eq!(count_in("core/src/state/message/wording.rs"), 0);
     }
 }

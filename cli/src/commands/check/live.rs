@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::io::{self, IsTerminal as _};
 use std::ops::Range;
 
-use swarmlab_core::internal::explore::batch::{Batch, Invalid};
-use swarmlab_core::internal::explore::conclusion::ListedSearch;
+use swarmlab_core::internal::batch::{Batch, Invalid};
+use swarmlab_core::internal::check::ListedSearch;
 
 use crate::batch::RunFeedback;
 use crate::output::complain;

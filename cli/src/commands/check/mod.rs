@@ -5,14 +5,10 @@ mod live;
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use swarmlab_core::internal::explore::check::Search;
-use swarmlab_core::internal::explore::check_batch::CaseBatch;
-use swarmlab_core::internal::explore::conclusion::{
-    ListedSearch, RemedyJob, ReportRequest, ReviewedInput, SearchReport, conclude,
+use swarmlab_core::internal::check::{
+    CaseBatch, Extent, Kind, ListedSearch, RemedyJob, ReportRequest, ReviewedInput, Search,
+    SearchReport, SequenceBatch, SequenceSearch, conclude,
 };
-use swarmlab_core::internal::explore::document::Extent;
-use swarmlab_core::internal::explore::fault::Kind;
-use swarmlab_core::internal::explore::sequences::{SequenceBatch, SequenceSearch};
 use swarmlab_core::internal::mask::Audience;
 use swarmlab_core::internal::project::{StackProject, StackReview};
 use swarmlab_core::internal::report::document::Document;

@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 use std::io;
 use std::path::Path;
 
-use swarmlab_core::internal::explore::sweep::Variation;
 use swarmlab_core::internal::shell::quoted;
+use swarmlab_core::internal::sweep::Variation;
 use swarmlab_core::scenario::Setting;
 
 use super::page;

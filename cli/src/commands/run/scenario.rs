@@ -9,7 +9,7 @@ use swarmlab_core::internal::report::outcome::Outcome;
 use swarmlab_core::internal::report::timeline::TimelineBuilder;
 use swarmlab_core::internal::report::{json, traffic};
 use swarmlab_core::internal::view::picture;
-use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::scenario::{ParsedScenario, Translated};
 use swarmlab_core::simulation::{RunOptions, Simulation};
 
 use super::experiment;
@@ -212,11 +212,7 @@ fn write_head(
     if arguments.quiet {
         return Ok(());
     }
-    if let Some(description) = scenario
-        .description
-        .as_ref()
-        .map(swarmlab_core::run::scenario::lesson::Translated::english)
-    {
+    if let Some(description) = scenario.description.as_ref().map(Translated::english) {
         writeln!(out, "{}", description.trim())?;
     }
     writeln!(out)

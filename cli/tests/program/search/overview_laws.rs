@@ -4,8 +4,9 @@
 use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::Value;
-use swarmlab_core::internal::explore::check::{Check, CheckPlayer, Search};
-use swarmlab_core::internal::explore::findings::{Findings, ServiceCell, ServiceHarm};
+use swarmlab_core::internal::check::{
+    Check, CheckPlayer, Findings, Search, ServiceCell, ServiceHarm,
+};
 use swarmlab_core::internal::project::CheckedInput;
 use swarmlab_core::simulation::RunOptions;
 

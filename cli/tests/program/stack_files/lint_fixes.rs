@@ -6,7 +6,7 @@ use std::process::Command;
 use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::{Value, json};
-use swarmlab_core::internal::project::lint::LintView;
+use swarmlab_core::internal::lint::LintView;
 use swarmlab_core::lab::Lab;
 
 use crate::stack_files::projects::Project;

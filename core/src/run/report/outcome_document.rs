@@ -8,7 +8,7 @@ use super::outcome::{Expected, Outcome};
 use super::problems::{Problem, ProblemSeverity};
 use super::timeline::TimelineEntry;
 use crate::base::time::{MILLISECOND, SimTime, format_duration};
-use crate::run::scenario::ParsedScenario;
+use crate::run::scenario::{ParsedScenario, Translated};
 use crate::run::simulation::ExpectationOutcome;
 
 /// The report's timeline shows at most this many events. Later ones are only counted.
@@ -43,12 +43,7 @@ pub fn document(outcome: &Outcome, story: Story<'_>, is_strict: bool) -> Documen
 /// Returns the body of the report, without the sections that would be empty.
 fn parts(outcome: &Outcome, story: Story<'_>) -> Vec<DocumentPart> {
     let mut parts = Vec::new();
-    if let Some(description) = story
-        .scenario
-        .description
-        .as_ref()
-        .map(super::super::scenario::lesson::Translated::english)
-    {
+    if let Some(description) = story.scenario.description.as_ref().map(Translated::english) {
         parts.push(DocumentPart::Paragraph(description.trim().to_owned()));
     }
 

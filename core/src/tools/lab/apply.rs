@@ -10,10 +10,10 @@ use crate::run::report::problems;
 use crate::run::report::verdict::never_placed;
 use crate::run::scenario::{Action, When};
 use crate::run::simulation::{End, ExpectationOutcome, FailedLine, RunLimit, Simulation};
-use crate::tools::explore::operations::perform::perform;
-use crate::tools::explore::operations::{derive, left_out};
-use crate::tools::explore::sequences::StoryStep;
-use crate::tools::rehearse::{ConvergenceRule, PATIENCE_NS, SwarmOperator, live_nodes};
+use crate::tools::advice::rehearse::{ConvergenceRule, PATIENCE_NS, SwarmOperator, live_nodes};
+use crate::tools::check::conclusion::counterexample::StoryStep;
+use crate::tools::check::operations::perform::perform;
+use crate::tools::check::operations::{derive, left_out};
 
 impl SwarmOperator for Session {
     fn simulation(&self) -> &Simulation {

@@ -6,7 +6,7 @@ use crate::run::report::verdict::never_placed;
 use crate::run::scenario::{Claim, Count, TaskTotals};
 use crate::state::model::{Service, ServiceMode};
 use crate::state::store::Store;
-use crate::tools::explore::requirements::requirement::is_lasting;
+use crate::tools::check::requirements::requirement::is_lasting;
 
 impl Lab {
     /// Returns the services that leave a property without any task to check, each with a text that

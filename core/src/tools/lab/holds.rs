@@ -10,13 +10,13 @@ use crate::base::units::Duration;
 use crate::run::mask::ValueMask;
 use crate::run::simulation::RunOptions;
 use crate::tools::batch::BatchInput;
-use crate::tools::explore::conclusion::operations::first_violation::FirstViolation;
-use crate::tools::explore::operations::PropertyReach;
-use crate::tools::explore::operations::batch::SequenceBatch;
-use crate::tools::explore::operations::play::SequenceResult;
-use crate::tools::explore::operations::space::SearchSpace;
-use crate::tools::explore::requirements::requirement::Requirement;
-use crate::tools::explore::requirements::tolerance::outlasting_ns;
+use crate::tools::check::conclusion::operations::first_violation::FirstViolation;
+use crate::tools::check::operations::PropertyReach;
+use crate::tools::check::operations::batch::SequenceBatch;
+use crate::tools::check::operations::play::SequenceResult;
+use crate::tools::check::operations::space::SearchSpace;
+use crate::tools::check::requirements::requirement::Requirement;
+use crate::tools::check::requirements::tolerance::outlasting_ns;
 
 /// The default of [`Lab::runs`].
 pub(super) const RUN_COUNT: usize = 800;

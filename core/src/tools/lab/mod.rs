@@ -2,6 +2,7 @@
 //! a swarm that a test drives by hand.
 
 mod apply;
+pub(crate) mod cases;
 mod chance;
 mod choices;
 mod empty_properties;
@@ -18,6 +19,8 @@ mod reports;
 mod rivals;
 mod service;
 mod session;
+#[cfg(feature = "proptest")]
+pub(crate) mod strategies;
 mod transcript;
 mod untested;
 mod updates;
@@ -50,13 +53,14 @@ pub use crate::state::model::{
     Availability, FailureAction, Labels, NodeRole, NodeState, RestartCondition, TaskState,
     UpdateOrder,
 };
-pub use crate::tools::explore::check::Search;
-pub use crate::tools::explore::findings::Findings;
-pub use crate::tools::explore::sequences::{
-    Counterexample, SequenceFindings, SequenceSearch, TriedOperations,
-};
-use crate::tools::plan::PlanOptions;
-pub use crate::tools::sizing::Lose;
+pub use crate::tools::check::conclusion::counterexample::Counterexample;
+pub use crate::tools::check::conclusion::failures::findings::Findings;
+pub use crate::tools::check::conclusion::operations::findings::SequenceFindings;
+pub use crate::tools::check::failures::check::Search;
+pub use crate::tools::check::operations::SequenceSearch;
+pub use crate::tools::check::operations::tried::TriedOperations;
+use crate::tools::deploy::plan::PlanOptions;
+pub use crate::tools::deploy::sizing::Lose;
 
 use crate::run::availability::running;
 use crate::run::report::document::Document;
@@ -65,10 +69,10 @@ use crate::run::report::traffic;
 use crate::run::scenario::{Action, NodeSetup, Step, When};
 use crate::run::simulation;
 use crate::shell::Line;
+use crate::tools::advice::rehearse::next_second;
 use crate::tools::batch::BatchInput;
-use crate::tools::explore::check::Check;
-use crate::tools::project::conclude_reviewed;
-use crate::tools::rehearse::next_second;
+use crate::tools::check::failures::check::Check;
+use crate::tools::deploy::project::conclude_reviewed;
 
 /// Returns the content of a file by its name.
 type ReadFile = Arc<dyn Fn(&str) -> Option<String> + Send + Sync>;

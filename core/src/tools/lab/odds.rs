@@ -4,8 +4,8 @@
 //! Within a kind, most draws go to what the properties are about.
 
 use super::{Error, Lab, Operation, Session};
-use crate::tools::explore::operations::derive;
-use crate::tools::explore::requirements::focus::PropertyFocus;
+use crate::tools::check::operations::derive;
+use crate::tools::check::requirements::focus::PropertyFocus;
 
 /// The weight that the operations of one kind share.
 const KIND_WEIGHT: usize = 1_000_000;

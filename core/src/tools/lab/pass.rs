@@ -12,13 +12,13 @@ use crate::base::units::Duration;
 use crate::run::report::certainty::grouped;
 use crate::run::report::verdict::brief::named;
 use crate::run::report::verdict::{AssumptionKind, Verdict};
-use crate::tools::explore::conclusion::operations::caveats;
-use crate::tools::explore::operations::batch::SequenceBatch;
-use crate::tools::explore::operations::derive::sequence_count;
-use crate::tools::explore::operations::left_out;
-use crate::tools::explore::operations::play::SequenceResult;
-use crate::tools::explore::operations::space::SearchSpace;
-use crate::tools::explore::sequences::Coverage;
+use crate::tools::check::conclusion::operations::caveats;
+use crate::tools::check::operations::batch::SequenceBatch;
+use crate::tools::check::operations::derive::sequence_count;
+use crate::tools::check::operations::left_out;
+use crate::tools::check::operations::play::SequenceResult;
+use crate::tools::check::operations::space::SearchSpace;
+use crate::tools::check::operations::tree::Coverage;
 
 /// What [`Lab::assert_holds`](super::Lab::assert_holds) has tried without breaking a property. It
 /// prints as one line, and a further one for each of its `notes`.

@@ -7,14 +7,14 @@ use super::{Error, Lab, Operation, ParsedScenario, SequenceFindings, SequenceSea
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::scenario::{Percent, ScenarioVariant};
 use crate::state::model::{Availability, TaskState};
-use crate::tools::experiment::{Experiment, ExperimentResult};
-use crate::tools::explore::operations::derive::{self, DerivedOperations};
-use crate::tools::explore::operations::left_out;
-use crate::tools::explore::sequences::SequenceBatch;
-use crate::tools::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
-use crate::tools::plan::{Deployment, DeploymentPlan, PlanOptions, SettledCluster};
-use crate::tools::project::conclude_reviewed;
-use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
+use crate::tools::check::operations::batch::SequenceBatch;
+use crate::tools::check::operations::derive::{self, DerivedOperations};
+use crate::tools::check::operations::left_out;
+use crate::tools::deploy::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
+use crate::tools::deploy::plan::{Deployment, DeploymentPlan, PlanOptions, SettledCluster};
+use crate::tools::deploy::project::conclude_reviewed;
+use crate::tools::deploy::sizing::{self, Lose, ResizableCluster, Sizing};
+use crate::tools::what_if::experiment::{Experiment, ExperimentResult};
 
 /// Returns the deployment of a stack file, with the stack named after the file.
 pub(super) fn deployment(file: &str) -> Deployment {

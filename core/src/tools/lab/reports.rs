@@ -4,9 +4,9 @@
 use std::fmt;
 
 use crate::run::report::document::text;
-use crate::tools::maintenance::{self, Maintenance};
-use crate::tools::plan::{self, DeploymentPlan};
-use crate::tools::sizing::{self, Sizing};
+use crate::tools::deploy::maintenance::{self, Maintenance};
+use crate::tools::deploy::plan::{self, DeploymentPlan};
+use crate::tools::deploy::sizing::{self, Sizing};
 
 const WIDTH: usize = 100;
 

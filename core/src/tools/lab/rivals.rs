@@ -6,7 +6,7 @@ use crate::base::collections::StableSort as _;
 use crate::manager::orchestrator::task::{node_meets, parse_constraints};
 use crate::state::model::Service;
 use crate::swarm::Swarm;
-use crate::tools::explore::requirements::focus::compete_for_resources;
+use crate::tools::check::requirements::focus::compete_for_resources;
 
 /// The maximum number of competing services that a counterexample shows.
 const COMPETING_SERVICES_SHOWN: usize = 3;

@@ -20,8 +20,8 @@ use crate::run::scenario::{Action, NodeTerm, ParsedScenario};
 use crate::run::simulation::{FailedLine, Simulation};
 use crate::run::view::picture;
 use crate::state::model::{SlotKey, TaskState};
-use crate::tools::explore::operations::left_out::OmittedOperation;
-use crate::tools::explore::sequences::StoryStep;
+use crate::tools::check::conclusion::counterexample::StoryStep;
+use crate::tools::check::operations::left_out::OmittedOperation;
 
 /// A simulated cluster at a point in time.
 ///

@@ -5,9 +5,9 @@ use super::view::find_service;
 use super::{Error, Session};
 use crate::run::report::verdict::never_placed;
 use crate::run::scenario::{Claim, Expectation, Operation};
-use crate::tools::explore::operations::left_out;
-use crate::tools::explore::operations::space::SearchSpace;
-use crate::tools::explore::requirements::requirement::is_lasting;
+use crate::tools::check::operations::left_out;
+use crate::tools::check::operations::space::SearchSpace;
+use crate::tools::check::requirements::requirement::is_lasting;
 
 /// Fails if a search could not test what the lab asks for. `start` has played the lab's steps.
 pub(super) fn check(space: &SearchSpace, start: &Session) -> Result<(), Error> {

@@ -6,8 +6,8 @@ use crate::run::report::finding::{ServiceProblem, SwarmObserver};
 use crate::run::scenario::{ParsedScenario, When};
 use crate::run::simulation::Simulation;
 use crate::state::model::UpdateState;
-use crate::tools::explore::requirements::requirement::{update_ends, updates_finish};
-use crate::tools::rehearse::{PATIENCE_NS, SwarmOperator as _};
+use crate::tools::advice::rehearse::{PATIENCE_NS, SwarmOperator as _};
+use crate::tools::check::requirements::requirement::{update_ends, updates_finish};
 
 /// An update that is stuck, is paused, was rolled back by the swarm, or has outlasted the wait.
 #[derive(Clone, Debug)]

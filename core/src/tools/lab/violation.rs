@@ -4,9 +4,9 @@ use super::{Counterexample, Error, Lab, Operation, Session, rivals};
 use crate::base::collections::StableSort as _;
 use crate::run::scenario::{ParsedScenario, Step};
 use crate::run::simulation::{ExpectationOutcome, Simulation};
-use crate::tools::explore::conclusion::account::{Breach, RunAccount};
-use crate::tools::explore::conclusion::counterexample::with_tied_services;
-use crate::tools::rehearse::without_reads;
+use crate::tools::advice::rehearse::without_reads;
+use crate::tools::check::conclusion::account::{Breach, RunAccount};
+use crate::tools::check::conclusion::counterexample::with_tied_services;
 
 impl Lab {
     /// Says what these operations do and why, for a test that fails by an assertion of its own.

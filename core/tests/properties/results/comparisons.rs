@@ -2,7 +2,7 @@
 //! difference of the others.
 
 use proptest::prelude::*;
-use swarmlab_core::internal::explore::compare::{Comparing, Comparison};
+use swarmlab_core::internal::compare::{Comparing, Comparison};
 use swarmlab_core::internal::time::MILLISECOND;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;

@@ -3,11 +3,11 @@
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
+use swarmlab_core::internal::batch::{Batch as _, BatchInput};
+use swarmlab_core::internal::compare::Comparing;
 use swarmlab_core::internal::experiment::{Experiment, ExperimentView, FactTopic, OutcomeGap};
-use swarmlab_core::internal::explore::batch::{Batch as _, BatchInput};
-use swarmlab_core::internal::explore::compare::Comparing;
-use swarmlab_core::internal::explore::sweep::{Sweep, SweepBatch, SweepPlayer, Variation};
 use swarmlab_core::internal::report::outcome::Outcome;
+use swarmlab_core::internal::sweep::{Sweep, SweepBatch, SweepPlayer, Variation};
 use swarmlab_core::lab::Lab;
 use swarmlab_core::model::NodeRole;
 use swarmlab_core::scenario::{ParsedScenario, ScenarioText, Setting};

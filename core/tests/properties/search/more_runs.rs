@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use proptest::prelude::*;
 use proptest::sample::select;
-use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::check::Kind;
 use swarmlab_core::internal::report::verdict::{CertaintyKind, Verdict};
 use swarmlab_core::lab::{Lab, Search, SequenceSearch};
 

@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
-use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::check::Kind;
 use swarmlab_core::internal::report::verdict::CertaintyKind;
 use swarmlab_core::lab::{Lab, Search, SequenceSearch};
 

@@ -6,7 +6,7 @@
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select, subsequence};
-use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::check::Kind;
 use swarmlab_core::internal::report::verdict::CertaintyKind;
 use swarmlab_core::lab::{Lab, Search, SequenceSearch};
 use swarmlab_core::scenario::ParsedScenario;

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
-use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::check::Kind;
 use swarmlab_core::internal::report::verdict::CertaintyKind;
 use swarmlab_core::lab::{Lab, Search, SequenceSearch};
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::check::Kind;
 use swarmlab_core::internal::report::verdict::Verdict;
 use swarmlab_core::lab::{Lab, Search, SequenceSearch};
 

@@ -3,9 +3,8 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
+use swarmlab_core::internal::check::{Check, Kind, Search};
 use swarmlab_core::internal::context::RecordKind;
-use swarmlab_core::internal::explore::check::{Check, Search};
-use swarmlab_core::internal::explore::fault::Kind;
 use swarmlab_core::internal::maintenance::{MaintenanceOptions, Order, Rehearsal};
 use swarmlab_core::internal::plan::{self, Deployment, PlanOptions, RiskKind};
 use swarmlab_core::internal::report::outcome::Outcome;

@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use expect_test::expect;
+use swarmlab_core::internal::check::{
+    CauseView, Check, Search, SequenceSearch, StoriesView, StorySearch,
+};
 use swarmlab_core::internal::console::Console;
-use swarmlab_core::internal::explore::check::{Check, Search};
-use swarmlab_core::internal::explore::sequences::{SequenceSearch, StoriesView, StorySearch};
-use swarmlab_core::internal::explore::summary::CauseView;
 use swarmlab_core::internal::import::ImportView;
 use swarmlab_core::internal::plan::{self, Deployment};
 use swarmlab_core::internal::view;

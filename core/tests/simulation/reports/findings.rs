@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use expect_test::expect;
-use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::check::Kind;
 use swarmlab_core::internal::report::accepted::AcceptedFindings;
 use swarmlab_core::internal::report::finding::FindingSeverity;
 use swarmlab_core::internal::simulation::RunOptions;

@@ -4,11 +4,10 @@ use std::fmt::Write as _;
 
 use expect_test::expect;
 use serde_json::json;
+use swarmlab_core::internal::batch::BatchInput;
+use swarmlab_core::internal::check::{CaseBatch, Search};
 use swarmlab_core::internal::console::Console;
 use swarmlab_core::internal::docker::http::Request;
-use swarmlab_core::internal::explore::batch::BatchInput;
-use swarmlab_core::internal::explore::check::Search;
-use swarmlab_core::internal::explore::check_batch::CaseBatch;
 use swarmlab_core::internal::report::outcome::Outcome;
 use swarmlab_core::internal::time::{SECOND, SimTime};
 use swarmlab_core::scenario::ParsedScenario;

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use expect_test::expect;
-use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::check::Kind;
 use swarmlab_core::internal::report::verdict::CertaintyKind;
 use swarmlab_core::lab::{Error, Lab, Property, Search, SequenceSearch};
 use swarmlab_core::scenario::ParsedScenario;

@@ -1,12 +1,12 @@
 //! Nothing reports success for a scenario that did not do what it says.
 
-use swarmlab_core::internal::explore::batch::{Batch as _, BatchInput};
-use swarmlab_core::internal::explore::sweep::{Sweep, SweepBatch};
+use swarmlab_core::internal::batch::{Batch as _, BatchInput};
 use swarmlab_core::internal::lab::{Lab, Outcome, ParsedScenario, Search, Verdict};
 use swarmlab_core::internal::maintenance::{MaintenanceOptions, Order, OrderBy, Rehearsal};
 use swarmlab_core::internal::plan::PlanOptions;
 use swarmlab_core::internal::simulation::{Budget, RunOptions, Simulation, bring_files};
 use swarmlab_core::internal::sizing::{self, Lose, ResizableCluster};
+use swarmlab_core::internal::sweep::{Sweep, SweepBatch};
 use swarmlab_core::internal::{plan, time::SECOND};
 use swarmlab_core::scenario::Action;
 

@@ -4,8 +4,7 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 use expect_test::{expect, expect_file};
-use swarmlab_core::internal::explore::document::{Extent, document};
-use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::check::{Extent, Kind, document};
 use swarmlab_core::internal::report::document::text;
 use swarmlab_core::internal::report::verdict::{CertaintyKind, Verdict};
 use swarmlab_core::internal::time::SECOND;

@@ -1,8 +1,7 @@
 //! `swarmlab check`: scenarios in, faults that break them out.
 
 use expect_test::{Expect, expect};
-use swarmlab_core::internal::explore::check::{Check, Search};
-use swarmlab_core::internal::explore::fault::{Kind, TimedFault};
+use swarmlab_core::internal::check::{Check, Kind, Search, TimedFault};
 use swarmlab_core::internal::report::outcome::Outcome;
 use swarmlab_core::internal::report::verdict::CertaintyKind;
 use swarmlab_core::internal::time::SECOND;

@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::check::Kind;
 use swarmlab_core::lab::{Lab, Search, SequenceSearch};
 
 /// A scenario whose expectation can break, with the search that is to find that.

@@ -1,11 +1,8 @@
 //! Both searches play ordinary seeded runs, which find what the directed runs leave out.
 
 use serde_json::json;
-use swarmlab_core::internal::explore::batch::{Batch as _, BatchInput};
-use swarmlab_core::internal::explore::check::{CaseResult, CheckPlayer};
-use swarmlab_core::internal::explore::check_batch::CaseBatch;
-use swarmlab_core::internal::explore::conclusion::conclude_in_full;
-use swarmlab_core::internal::explore::fault::Kind;
+use swarmlab_core::internal::batch::{Batch as _, BatchInput};
+use swarmlab_core::internal::check::{CaseBatch, CaseResult, CheckPlayer, Kind, conclude_in_full};
 use swarmlab_core::internal::report::verdict::{CertaintyKind, Verdict};
 use swarmlab_core::lab::{Error, Lab, Search, SequenceSearch};
 use swarmlab_core::simulation::Budget;

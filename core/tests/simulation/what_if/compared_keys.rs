@@ -1,6 +1,6 @@
 //! `swarmlab compare` lists each key in which two scenarios differ.
 
-use swarmlab_core::internal::explore::compare::{Both, Comparing};
+use swarmlab_core::internal::compare::{Both, Comparing};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
 

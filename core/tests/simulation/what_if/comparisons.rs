@@ -3,9 +3,7 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
-use swarmlab_core::internal::explore::compare::{
-    self, Both, Comparing, Comparison, ComparisonView,
-};
+use swarmlab_core::internal::compare::{self, Both, Comparing, Comparison, ComparisonView};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
 use swarmlab_core::values::Ties;

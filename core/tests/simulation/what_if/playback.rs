@@ -8,7 +8,7 @@ use swarmlab_core::internal::experiment::{
     CommentText, Experiment, ExperimentBoard, ExperimentEdit, ExperimentPlayback, ExperimentTexts,
     ExperimentView, VariantNumber,
 };
-use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::scenario::{ParsedScenario, Translated};
 use swarmlab_core::simulation::{Budget, RunOptions};
 
 const LESSON: &str = "
@@ -408,10 +408,7 @@ fn edited_texts_are_saved_and_an_unchanged_note_stays_with_its_step() {
     let saved = parsed(&texts.clone().apply(scenario).unwrap().to_yaml());
     assert_eq!(ExperimentTexts::of(&saved), texts);
     assert_eq!(
-        saved.steps[1]
-            .note
-            .as_ref()
-            .map(swarmlab_core::run::scenario::lesson::Translated::english),
+        saved.steps[1].note.as_ref().map(Translated::english),
         Some("Somebody pulls the plug.")
     );
 

@@ -3,7 +3,7 @@
 //! [`FindingKind`] is the table of all that can be wrong. [`of`] returns the findings of any run,
 //! and uses `service_problems` for the current state of each service. A [`RatedFinding`] is a
 //! finding in a verdict, with the ID that its command gives it. The findings that a spec shows
-//! without a run come from `tools::rehearse::specs`.
+//! without a run come from `tools::advice::rehearse::specs`.
 
 mod advice;
 pub(crate) mod causes;

@@ -18,7 +18,7 @@ use crate::base::ids::NodeId;
 use crate::base::mask::ValueMask;
 use crate::base::time::SimTime;
 use crate::docker::cli::print::natural;
-use crate::run::scenario::ParsedScenario;
+use crate::run::scenario::{ParsedScenario, Translated};
 use crate::run::simulation::RunOptions;
 use crate::state::context::{RaftStep, Record, RecordKind};
 use crate::state::message::{Message, event, expect};
@@ -464,11 +464,7 @@ impl<'s> TimelineBuilder<'s> {
             && (step.at < record.at || (step.at == record.at && !is_change))
         {
             self.steps_noted += 1;
-            if let Some(note) = step
-                .note
-                .as_ref()
-                .map(super::super::scenario::lesson::Translated::english)
-            {
+            if let Some(note) = step.note.as_ref().map(Translated::english) {
                 self.push(step.at, EntryKind::Note, note.trim().to_owned());
             }
         }

@@ -1,0 +1,286 @@
+//! The remedies of a check: what has led to a finding, the check with a change, and the released
+//! form of the result.
+
+use serde::Serialize;
+
+use super::causes::groups;
+use super::findings::Findings;
+use super::odds::FailureSetIndex;
+use crate::base::collections::FlatSet;
+use crate::run::mask::ValueMask;
+use crate::run::report::finding::{Advice, RatedFinding};
+use crate::run::report::verdict::{Certainty, Verdict};
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::Budget;
+use crate::state::message::Message;
+use crate::swarm::Swarm;
+use crate::tools::advice::remedy::{RemedyChange, RemedyNeed, ScenarioInput, TrialFailure};
+use crate::tools::batch::BatchIds;
+use crate::tools::check::conclusion::remedies::{
+    RemedySearch, RepeatedSearch, StoppedSearch, indexes_of, play_trial, separate_fixes,
+    try_changes, try_remedies,
+};
+use crate::tools::check::conclusion::table::ServiceTable;
+use crate::tools::check::conclusion::{FullRequest, ReportRequest};
+use crate::tools::check::failures::batch::CaseBatch;
+use crate::tools::check::failures::check::Check;
+use crate::tools::check::requirements::fault::Case;
+use crate::tools::check::requirements::requirement::{MonitoredRequirement, Requirement};
+use crate::tools::check::rounds::GoOn;
+
+/// The changes that were tested against a violated requirement.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct CheckRemedy {
+    /// The index of the requirement.
+    pub promise: usize,
+    /// The smallest change that removes the finding.
+    pub found: Option<Advice>,
+    /// Whether the change in `found` was tested with every choice or with a sample, and in how many
+    /// runs.
+    pub certainty: Option<Certainty>,
+    /// The changes that were tested and rejected.
+    pub rejected: Vec<String>,
+    /// The changes that were not tested, because no runs were left.
+    pub untried: Vec<String>,
+}
+
+/// A change to a client's retries or node checks with which its requests survive the same failures,
+/// and nothing else breaks.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct ClientRemedy {
+    /// The client.
+    pub client: String,
+    /// Whether most requests fail because the client keeps calling a lost node, so that checking
+    /// its nodes saves them without retries.
+    pub calls_lost_nodes: bool,
+    /// How often the changed client checks its nodes, if it did not check them before.
+    pub check_every_ns: Option<u64>,
+    /// How many times the changed client retries a request.
+    pub retries: u32,
+    /// The scenario with the change.
+    pub yaml: String,
+}
+
+impl Findings {
+    /// Tests changes against the worst findings, and puts them into [`Self::remedies`]. A change is
+    /// tested by the whole check, with the same options.
+    pub fn try_remedies(&mut self, should_continue: GoOn<'_>) {
+        self.add_remedies(&FullRequest(Some(should_continue)));
+    }
+
+    pub(crate) fn add_remedies(&mut self, request: &impl ReportRequest) {
+        let all_tested = try_remedies(self, request);
+        let plan = separate_fixes(&all_tested);
+        for tested in all_tested {
+            let advice = tested.advice().cloned();
+            let trials = tested.trials;
+            let is_tested_finding = |finding: &RatedFinding| finding.id == tested.finding.id;
+            self.verdict
+                .note_trial(&is_tested_finding, advice.as_ref(), &trials.rejected);
+
+            let has_changes =
+                advice.is_some() || !trials.rejected.is_empty() || !trials.untried.is_empty();
+            if has_changes && let Some(promise) = tested.requirement {
+                self.remedies.push(CheckRemedy {
+                    promise,
+                    certainty: advice.as_ref().and_then(|it| it.certainty),
+                    found: advice,
+                    rejected: trials.rejected,
+                    untried: trials.untried,
+                });
+            }
+        }
+        self.verdict.set_fixes(plan);
+    }
+
+    /// Tests whether retries and node checks fix the requirement with this index. None if they do
+    /// not, or if the requirement is not about a client.
+    pub fn client_remedy(&self, requirement: usize) -> Option<ClientRemedy> {
+        let broken = self.promises.get(requirement)?;
+        let Requirement::Answered { client } = &broken.promise else {
+            return None;
+        };
+        // The sets of failures are sorted by size, and then with the most failed requests first.
+        let failure_set = broken.ways.first()?;
+
+        let change = self.change_for_client(client, &broken.promise)?;
+        let RemedyChange::Client {
+            check_every,
+            retries,
+            ..
+        } = change
+        else {
+            return None;
+        };
+        let changed = change.set_in(&self.check.user_scenario)?;
+
+        // If node checks alone save most of the failed requests, the client was calling a lost
+        // node.
+        let failed_before = failure_set.cost.size;
+        let failed_with_checks =
+            self.failed_without_new_retries(&changed, &failure_set.worst, &broken.promise)?;
+        Some(ClientRemedy {
+            client: client.clone(),
+            calls_lost_nodes: check_every.is_some() && failed_with_checks < failed_before / 2,
+            check_every_ns: check_every.map(|interval| interval.0),
+            retries,
+            yaml: changed.to_yaml(),
+        })
+    }
+
+    /// Returns a tested change with which the requirement of a client holds.
+    fn change_for_client(&self, client: &str, requirement: &Requirement) -> Option<RemedyChange> {
+        let finding = self
+            .verdict
+            .findings
+            .iter()
+            .find(|it| requirement.is_violated_by(it))?;
+        let need = RemedyNeed {
+            client: Some(client),
+            ..RemedyNeed::of(finding)
+        };
+
+        let tested = try_changes(self, &ScenarioInput, need, &|_, _| true)?;
+        let (change, advice) = tested.trials.found?;
+        // A `ClientRemedy` has no field for side effects, so reject a change that adds findings.
+        advice.adds.is_empty().then_some(change)
+    }
+
+    /// Plays a case on the `changed` scenario, but with the retries of the user's clients. Returns
+    /// how many requests fail, or 0 if the client's requirement holds.
+    fn failed_without_new_retries(
+        &self,
+        changed: &ParsedScenario,
+        case: &Case,
+        requirement: &Requirement,
+    ) -> Option<u64> {
+        let mut scenario = changed.clone();
+        for (client, original) in scenario
+            .traffic
+            .iter_mut()
+            .zip(&self.check.user_scenario.traffic)
+        {
+            client.retries = original.retries;
+        }
+
+        let options = self.check.options.budget.into();
+        let check = Check::prepare(&scenario, &options, &self.check.search).ok()?;
+        let violation = check
+            .play(case)
+            .into_iter()
+            .find(|(index, _)| check.requirements[*index].requirement == *requirement);
+        Some(violation.map_or(0, |(_, cost)| cost.size))
+    }
+
+    /// Returns the untested advice for the requirement with this index. It is that of the
+    /// requirement's finding, which follows from the recorded cause.
+    pub(crate) fn untested_remedy(&self, index: usize) -> Option<Message> {
+        let broken = &self.promises[index];
+        let tested = self.remedies.iter().find(|it| it.promise == index);
+        let advice = tested.and_then(|it| it.found.as_ref());
+        if broken.promise.is_expectation() {
+            return match advice {
+                Some(_) => None,
+                None => broken.remedy(),
+            };
+        }
+
+        let mut findings = self.verdict.findings.iter();
+        let finding = findings.find(|it| broken.promise.is_reported_as(it))?;
+        let rejected = tested.map_or(&[][..], |it| &it.rejected);
+        finding.remedy_after_trials(advice, rejected).cloned()
+    }
+
+    /// Returns the index of the broken requirement that a finding violates.
+    pub(crate) fn violated_by(&self, finding: &RatedFinding) -> Option<usize> {
+        self.promises
+            .iter()
+            .position(|it| !it.ways.is_empty() && it.promise.is_violated_by(finding))
+    }
+}
+
+impl RemedySearch for Findings {
+    fn subject(&self) -> Option<(&ParsedScenario, Budget)> {
+        (self.missing == 0).then_some((&self.check.user_scenario, self.check.options.budget))
+    }
+
+    fn verdict(&self) -> &Verdict {
+        &self.verdict
+    }
+
+    fn run_count_max(&self) -> usize {
+        self.check.search.run_count_max
+    }
+
+    fn broken(&self) -> Vec<(usize, &MonitoredRequirement)> {
+        // The requirements that the report lists come first, in its order.
+        let listed = groups(self).into_iter().flat_map(|group| group.effects);
+        let mut seen = FlatSet::new();
+        listed
+            .map(|effect| effect.worst.requirement)
+            .chain(0..self.promises.len())
+            .filter(|&index| self.promises[index].broken > 0 && seen.insert(index))
+            .map(|index| (index, &self.check.requirements[index]))
+            .collect()
+    }
+
+    fn is_always_violated(&self, index: usize) -> bool {
+        // The run without failures sorts before all sets of failures.
+        let first = FailureSetIndex {
+            requirement: index,
+            way: 0,
+        };
+        self.failure_set(first).mishaps.is_empty() && self.odds_of(first).is_none()
+    }
+
+    fn add_cause<'n>(&'n self, need: &mut RemedyNeed<'n>, index: Option<usize>, settled: &Swarm) {
+        let mut services = settled.kernel.store.services();
+        need.has_update |=
+            need.finding.cause.is_none() && services.any(|it| it.update_status.is_some());
+
+        let Some(index) = index else {
+            return;
+        };
+        let failures = self.promises[index].ways.iter().flat_map(|it| &it.mishaps);
+        need.lost = failures.map(|it| it.subject.as_str()).collect();
+        need.has_failure |= !need.lost.is_empty();
+    }
+
+    fn reproduction(&self, finding: &RatedFinding, index: Option<usize>) -> Option<ParsedScenario> {
+        // A test needs no short counterexample, and reducing one can take longer than the search.
+        let reduced = || self.kept(index?, self.reported_failure_set(index?));
+        self.scenario_reproducing(finding).or_else(reduced)
+    }
+
+    fn search_again(
+        &self,
+        scenario: &ParsedScenario,
+        _: &[&RemedyChange],
+        watched: &[&Requirement],
+        should_continue: GoOn<'_>,
+    ) -> Result<RepeatedSearch, StoppedSearch> {
+        let check = self
+            .check
+            .begin_with_fix(scenario)
+            .or(Err(TrialFailure::Rejected))?;
+        let watched = indexes_of(watched, &check.requirements);
+
+        let batch = CaseBatch::of(BatchIds::default(), ValueMask::default(), check);
+        let findings = play_trial(batch, &watched, should_continue, |_, _| {
+            TrialFailure::Rejected
+        })?;
+        Ok(RepeatedSearch {
+            verdict: findings.verdict,
+            table: findings.table,
+            coverage: None,
+        })
+    }
+
+    fn table(&self) -> Option<&ServiceTable> {
+        self.table.as_ref()
+    }
+}

@@ -1,0 +1,310 @@
+//! The remedies of a search for sequences: what has led to a finding, the search with a change, and
+//! the released form of the result.
+
+use serde::Serialize;
+
+use super::findings::SequenceFindings;
+use crate::base::time::{MINUTE, SimTime};
+use crate::run::mask::ValueMask;
+use crate::run::report::finding::{Advice, RatedFinding, trial_lines};
+use crate::run::report::verdict::{Certainty, Verdict};
+use crate::run::scenario::{Operation, OperationKind, ParsedScenario};
+use crate::run::simulation::{Budget, RunOptions};
+use crate::swarm::Swarm;
+use crate::tools::advice::remedy::{RemedyChange, RemedyNeed, ScenarioInput, TrialFailure};
+use crate::tools::batch::BatchInput;
+use crate::tools::check::conclusion::ReportRequest;
+use crate::tools::check::conclusion::counterexample::Counterexample;
+use crate::tools::check::conclusion::fix_plan::plan_fixes;
+use crate::tools::check::conclusion::remedies::{
+    FindingTrials, RemedySearch, RepeatedSearch, StoppedSearch, indexes_of, play_trial,
+    try_changes, try_remedies,
+};
+use crate::tools::check::operations::batch::SequenceBatch;
+use crate::tools::check::operations::space::SearchSpace;
+use crate::tools::check::operations::tree::Coverage;
+use crate::tools::check::requirements::requirement::{MonitoredRequirement, Requirement};
+use crate::tools::check::rounds::GoOn;
+
+/// The changes that were tried against a finding.
+#[derive(Clone, Debug, Default, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct RemedyTrial {
+    /// The smallest change that removes the finding.
+    pub found: Option<TestedRemedy>,
+    /// The changes that were tested and rejected.
+    pub rejected: Vec<String>,
+    /// The changes that were not tested, because no runs were left.
+    pub untried: Vec<String>,
+}
+
+/// A change with which a requirement holds.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct TestedRemedy {
+    /// The change in words.
+    pub what: String,
+    /// The command that makes the change; none for new nodes.
+    pub command: Option<String>,
+    /// The change as keys for the service's entry in a stack file.
+    pub stack_line: Option<String>,
+    /// The resources that the change needs, and its side effects.
+    pub costs: Vec<String>,
+    /// What has to be true of the service's program for the change to be safe.
+    pub assumes: Option<String>,
+    /// How many sequences were searched with the change.
+    pub coverage: Coverage,
+    /// Whether the change was tested with every choice or with a sample, and in how many runs.
+    pub certainty: Certainty,
+    #[serde(skip)]
+    change: RemedyChange,
+    /// A time at which the cluster is idle, so that the change can be made.
+    #[serde(skip)]
+    idle_at: SimTime,
+    #[serde(skip)]
+    advice: Advice,
+}
+
+impl RemedyTrial {
+    pub(crate) fn lines(&self) -> Vec<String> {
+        trial_lines(self.advice(), &self.rejected, &self.untried)
+    }
+
+    fn advice(&self) -> Option<&Advice> {
+        self.found.as_ref().map(|it| &it.advice)
+    }
+
+    fn of(tested: FindingTrials) -> Self {
+        let found = tested.trials.found.and_then(|(change, advice)| {
+            Some(TestedRemedy {
+                what: advice.what.clone(),
+                command: advice.command.clone(),
+                stack_line: advice.stack_line.clone(),
+                costs: advice.costs.clone(),
+                assumes: advice.assumes.clone(),
+                coverage: tested.coverage?,
+                certainty: advice.certainty?,
+                change,
+                idle_at: tested.idle_at,
+                advice,
+            })
+        });
+        Self {
+            found,
+            rejected: tested.trials.rejected,
+            untried: tested.trials.untried,
+        }
+    }
+}
+
+impl TestedRemedy {
+    /// Returns the searched scenario with the change as its last step, and the time of that step.
+    /// None for a change that has to be repeated after each maintenance.
+    pub(crate) fn applied_to(
+        &self,
+        scenario: &ParsedScenario,
+    ) -> Option<(ParsedScenario, SimTime)> {
+        let at = self.idle_at;
+        // Drop the steps after the end of the scenario, as the search did.
+        let mut scenario = scenario.edited(|it| it.steps.retain(|step| step.at < at));
+        self.change.make(&mut scenario, at)?;
+        scenario.until = scenario.until.map(|until| until.max(at + MINUTE));
+        Some((scenario, at))
+    }
+}
+
+impl SequenceFindings {
+    /// Takes the result of [`SequenceBatch::remedy`] for each requirement.
+    pub fn set_remedies(&mut self, remedies: Vec<Option<RemedyTrial>>) {
+        for (index, remedy) in remedies.into_iter().enumerate() {
+            if let Some(trial) = remedy
+                && let Some(finding) = self.finding_of(index).cloned()
+            {
+                self.note_trial(&finding, Some(index), trial);
+            }
+        }
+    }
+
+    /// Records the changes that were tried against a finding, both in the verdict and on its
+    /// requirement.
+    fn note_trial(&mut self, finding: &RatedFinding, index: Option<usize>, trial: RemedyTrial) {
+        self.verdict
+            .note_trial(&|it| it.id == finding.id, trial.advice(), &trial.rejected);
+        if let Some(index) = index {
+            self.requirements[index].remedy = Some(trial);
+        }
+    }
+
+    /// Returns the finding of the requirement with an index, if that is violated.
+    fn finding_of(&self, index: usize) -> Option<&RatedFinding> {
+        let violated = self
+            .requirements
+            .get(index)
+            .filter(|it| it.counterexample.is_some())?;
+        let mut findings = self.verdict.findings.iter();
+        findings.find(|it| violated.requirement.is_reported_as(it))
+    }
+}
+
+impl SequenceBatch {
+    /// Tries remedies for the requirement with this index. None unless it breaks and the search
+    /// asks for them.
+    pub fn remedy(
+        &self,
+        findings: &SequenceFindings,
+        index: usize,
+        should_continue: GoOn<'_>,
+    ) -> Option<RemedyTrial> {
+        let need = RemedyNeed::of(findings.finding_of(index)?);
+        let space = &self.space;
+        let search = SearchedSequences { space, findings };
+        try_changes(&search, &ScenarioInput, need, should_continue).map(RemedyTrial::of)
+    }
+
+    pub(crate) fn add_remedies(
+        &self,
+        findings: &mut SequenceFindings,
+        request: &impl ReportRequest,
+    ) {
+        let space = &self.space;
+        for tested in try_remedies(&SearchedSequences { space, findings }, request) {
+            let finding = tested.finding.clone();
+            let index = tested.requirement;
+            findings.note_trial(&finding, index, RemedyTrial::of(tested));
+        }
+    }
+
+    pub(crate) fn add_fix_plan(
+        &self,
+        findings: &mut SequenceFindings,
+        request: &impl ReportRequest,
+    ) {
+        let space = &self.space;
+        if let Some(plan) = plan_fixes(&SearchedSequences { space, findings }, request) {
+            findings.verdict.set_fixes(plan);
+        }
+    }
+}
+
+struct SearchedSequences<'s> {
+    space: &'s SearchSpace,
+    findings: &'s SequenceFindings,
+}
+
+impl SearchedSequences<'_> {
+    fn counterexample(&self, index: usize) -> Option<&Counterexample> {
+        let finding = &self.findings.requirements[index];
+        if finding.is_outline {
+            return None;
+        }
+        finding.counterexample.as_ref()
+    }
+}
+
+impl RemedySearch for SearchedSequences<'_> {
+    fn subject(&self) -> Option<(&ParsedScenario, Budget)> {
+        let SearchSpace {
+            user_scenario,
+            search,
+            ..
+        } = self.space;
+        (search.tries_remedies && !self.findings.is_interrupted)
+            .then_some((user_scenario, search.budget))
+    }
+
+    fn verdict(&self) -> &Verdict {
+        &self.findings.verdict
+    }
+
+    fn run_count_max(&self) -> usize {
+        self.space.search.run_count_max
+    }
+
+    fn broken(&self) -> Vec<(usize, &MonitoredRequirement)> {
+        let ranked = self.findings.ranked();
+        let repeated = ranked.iter().filter_map(|it| it.finding.repeats);
+        ranked
+            .iter()
+            .map(|violation| violation.index)
+            .chain(repeated)
+            .filter(|&index| self.counterexample(index).is_some())
+            .map(|index| (index, &self.space.requirements[index]))
+            .collect()
+    }
+
+    fn is_always_violated(&self, index: usize) -> bool {
+        let Some(counterexample) = self.counterexample(index) else {
+            return false;
+        };
+        let has_only_setup =
+            matches!(&counterexample.steps[..], [start] if start.faults.is_empty());
+        has_only_setup && counterexample.odds.is_none()
+    }
+
+    fn add_cause<'n>(&'n self, need: &mut RemedyNeed<'n>, index: Option<usize>, _: &Swarm) {
+        use OperationKind::{Rollback, Run, Update};
+
+        let Some(counterexample) = index.and_then(|it| self.counterexample(it)) else {
+            return;
+        };
+        let Counterexample { steps, played, .. } = counterexample;
+
+        let node_failures = played.iter().filter(|it| it.is_node_failure());
+        let faults = steps.iter().flat_map(|it| &it.faults);
+        need.lost = node_failures.map(|it| it.subject.as_str()).collect();
+        need.lost
+            .extend(faults.map(|it| it.mishap.subject.as_str()));
+
+        need.others = steps[0].placement.keys().map(String::as_str).collect();
+        need.may_repeat = played.iter().any(Operation::takes_nodes_out);
+        need.has_failure = need.may_repeat || !need.lost.is_empty();
+        need.has_update = played
+            .iter()
+            .any(|it| matches!(it.kind, Update | Rollback | Run));
+    }
+
+    fn reproduction(&self, _: &RatedFinding, index: Option<usize>) -> Option<ParsedScenario> {
+        Some(self.counterexample(index?)?.kept.clone())
+    }
+
+    fn search_again(
+        &self,
+        scenario: &ParsedScenario,
+        changes: &[&RemedyChange],
+        watched: &[&Requirement],
+        should_continue: GoOn<'_>,
+    ) -> Result<RepeatedSearch, StoppedSearch> {
+        let mut space = SearchSpace::new(scenario, &RunOptions::default(), &self.space.search)
+            .or(Err(TrialFailure::Rejected))?;
+        for change in changes {
+            if let RemedyChange::ForcedUpdate(service) = change {
+                space.afterwards = Some(Operation::update(service));
+            }
+        }
+        let watched = indexes_of(watched, &space.requirements);
+
+        let batch = SequenceBatch::of(&BatchInput::default(), ValueMask::default(), space);
+        let findings = play_trial(batch, &watched, should_continue, rejection_by_run)?;
+        Ok(RepeatedSearch {
+            verdict: findings.verdict,
+            table: None,
+            coverage: Some(findings.coverage),
+        })
+    }
+}
+
+/// Rejects a change because the run with this number still breaks the requirement.
+fn rejection_by_run(batch: &SequenceBatch, number: usize) -> TrialFailure {
+    let path = batch.run(number).operations();
+    if path.is_empty() {
+        return TrialFailure::Rejected;
+    }
+
+    let mut why = format!("`{}` still breaks it", batch.space.name(&path));
+    if batch.space.afterwards.is_some() {
+        why += ", or that update does";
+    }
+    TrialFailure::RejectedFor(why)
+}

@@ -1,0 +1,545 @@
+//! Tests remedies for the findings of either search: replays the counterexample with a change, and
+//! then searches again.
+
+use std::cell::OnceCell;
+
+use super::report::Extent;
+use super::table::ServiceTable;
+use super::{ListedSearch, ReportRequest, ReviewedInput};
+use crate::base::time::{SECOND, SimTime};
+use crate::run::report::finding::{
+    Advice, FindingKind, FixPlan, PlannedFix, RatedFinding, SwarmObserver, UnfixedFinding,
+};
+use crate::run::report::verdict::Verdict;
+use crate::run::report::verdict::ranking::WORST_COUNT;
+use crate::run::scenario::{ParsedScenario, Step, When};
+use crate::run::simulation::{Budget, End, ExpectationOutcome, RunOptions, Simulation};
+use crate::swarm::Swarm;
+use crate::tools::advice::rehearse::{PATIENCE_NS, SettledCluster, next_second};
+use crate::tools::advice::remedy::{
+    RemedyChange, RemedyInput, RemedyNeed, ScenarioInput, TrialCluster, TrialFailure, Trials,
+};
+use crate::tools::check::operations::tree::Coverage;
+use crate::tools::check::requirements::requirement::{MonitoredRequirement, Requirement};
+use crate::tools::check::rounds::GoOn;
+
+/// A finished search with its findings, as the test of a remedy needs them.
+pub(crate) trait RemedySearch: Sync {
+    /// Returns the user's scenario and the budget of a run. None if the search was interrupted, or
+    /// wants no remedies.
+    fn subject(&self) -> Option<(&ParsedScenario, Budget)>;
+
+    fn verdict(&self) -> &Verdict;
+
+    fn run_count_max(&self) -> usize;
+
+    /// Returns the broken requirements with their indexes, in the order of the report.
+    fn broken(&self) -> Vec<(usize, &MonitoredRequirement)>;
+
+    /// Whether the requirement with this index breaks in every run, without any failure or
+    /// operation.
+    fn is_always_violated(&self, index: usize) -> bool;
+
+    /// Adds to `need` what has led to its finding. `index` is that of the finding's requirement,
+    /// and `settled` is the cluster after the scenario's steps.
+    fn add_cause<'n>(&'n self, need: &mut RemedyNeed<'n>, index: Option<usize>, settled: &Swarm);
+
+    /// Returns a scenario that repeats a finding. `index` is that of the finding's requirement.
+    fn reproduction(&self, finding: &RatedFinding, index: Option<usize>) -> Option<ParsedScenario>;
+
+    /// Repeats the search, with all of its options, on a scenario that has some `changes`. Stops as
+    /// soon as one of the `watched` requirements breaks.
+    fn search_again(
+        &self,
+        scenario: &ParsedScenario,
+        changes: &[&RemedyChange],
+        watched: &[&Requirement],
+        should_continue: GoOn<'_>,
+    ) -> Result<RepeatedSearch, StoppedSearch>;
+
+    /// Returns what the search has found to become of each service, if it tells that.
+    fn table(&self) -> Option<&ServiceTable> {
+        None
+    }
+
+    /// Returns the broken requirement for which `finding` is the main finding, the one that carries
+    /// its ID.
+    fn reported_as(&self, finding: &RatedFinding) -> Option<(usize, &MonitoredRequirement)> {
+        self.broken()
+            .into_iter()
+            .find(|(_, monitored)| monitored.requirement.is_reported_as(finding))
+    }
+}
+
+/// The result of a search whose scenario has the changes under test.
+pub(crate) struct RepeatedSearch {
+    pub(crate) verdict: Verdict,
+    pub(crate) table: Option<ServiceTable>,
+    /// The sequences that a search with `--depth` has covered.
+    pub(crate) coverage: Option<Coverage>,
+}
+
+/// Why a search with changes has ended without a result.
+pub(crate) struct StoppedSearch {
+    /// The position among the watched requirements of one that still breaks.
+    pub(crate) broken: Option<usize>,
+    pub(crate) why: TrialFailure,
+}
+
+impl From<TrialFailure> for StoppedSearch {
+    fn from(why: TrialFailure) -> Self {
+        Self { broken: None, why }
+    }
+}
+
+/// The changes that were tested against one finding.
+pub(crate) struct FindingTrials {
+    pub(crate) finding: RatedFinding,
+    /// The index of the finding's requirement.
+    pub(crate) requirement: Option<usize>,
+    pub(crate) trials: Trials,
+    /// The sequences that were searched with the change that helps.
+    pub(crate) coverage: Option<Coverage>,
+    /// A time at which the cluster is idle, so that the change can be made.
+    pub(crate) idle_at: SimTime,
+}
+
+impl FindingTrials {
+    pub(crate) fn advice(&self) -> Option<&Advice> {
+        self.trials.found.as_ref().map(|(_, advice)| advice)
+    }
+}
+
+/// Returns the plan of fixes that were each tested alone.
+pub(crate) fn separate_fixes(tested: &[FindingTrials]) -> FixPlan {
+    let mut plan = FixPlan::default();
+    for FindingTrials {
+        finding, trials, ..
+    } in tested
+    {
+        let id = finding.id.clone();
+        let Some((change, advice)) = &trials.found else {
+            let rejected = trials.rejected.clone();
+            plan.unfixed.push(UnfixedFinding { id, rejected });
+            continue;
+        };
+
+        match plan
+            .fixes
+            .iter_mut()
+            .find(|it| it.change.what == advice.what)
+        {
+            Some(same) => same.answers.push(id),
+            None => plan.fixes.push(PlannedFix {
+                changes_by_answer: Vec::new(),
+                service: change.service().map(str::to_owned),
+                answers: vec![id],
+                also_removes: Vec::new(),
+                change: advice.clone(),
+                caveats: advice.caveats(),
+                group: plan.fixes.len(),
+            }),
+        }
+    }
+    plan
+}
+
+/// Tests remedies one by one for the findings that a report explains. Those are the worst ones of
+/// the reviewed input. A report with details goes on with the broken requirements, as far as
+/// `--runs` has room for a search for each.
+pub(crate) fn try_remedies(
+    search: &impl RemedySearch,
+    request: &impl ReportRequest,
+) -> Vec<FindingTrials> {
+    let mut wanted: Vec<(RatedFinding, &dyn RemedyInput)> = Vec::new();
+    if let Some(ReviewedInput(input)) = request.input() {
+        for finding in search.verdict().findings_to_remedy() {
+            wanted.push((finding, input));
+        }
+    }
+    if request.extent().has_details || request.input().is_none() {
+        add_broken_requirements(search, &mut wanted);
+    }
+
+    let trials = request.each_remedy(wanted.len(), &|index, should_continue| {
+        let (finding, input) = &wanted[index];
+        try_changes(search, *input, RemedyNeed::of(finding), should_continue)
+    });
+    trials.into_iter().flatten().collect()
+}
+
+/// Adds the main finding of each broken requirement to the findings that get a remedy, as far as
+/// `--runs` has room for a search for each.
+fn add_broken_requirements(
+    search: &impl RemedySearch,
+    wanted: &mut Vec<(RatedFinding, &dyn RemedyInput)>,
+) {
+    let verdict = search.verdict();
+    let runs_per_search = verdict.certainty.map_or(0, |it| it.runs + it.random_runs);
+    let search_count_max = search.run_count_max() as u64 / runs_per_search.max(1);
+
+    for (_, monitored) in search.broken() {
+        let has_room = wanted.len() < WORST_COUNT || (wanted.len() as u64) < search_count_max;
+        if !has_room {
+            return;
+        }
+
+        let main_finding = verdict.findings.iter().find(|finding| {
+            monitored.requirement.is_reported_as(finding)
+                && finding.place.is_none()
+                && wanted.iter().all(|(other, _)| other.id != finding.id)
+        });
+        if let Some(finding) = main_finding {
+            wanted.push((finding.clone(), &ScenarioInput));
+        }
+    }
+}
+
+/// Tests the changes that may remove the finding in `need`. None if no change can be tested.
+pub(crate) fn try_changes<'n>(
+    search: &'n impl RemedySearch,
+    input: &dyn RemedyInput,
+    need: RemedyNeed<'n>,
+    should_continue: GoOn<'_>,
+) -> Option<FindingTrials> {
+    let (scenario, budget) = search.subject()?;
+    let cluster = SearchedCluster::new(scenario, budget)?;
+    let searched = SearchedNeed::new(search, need, &cluster)?;
+    let unchanged = cluster.unchanged(input, search.verdict());
+
+    // Each change has to pass three tests: the counterexample, an update and drains on the settled
+    // cluster, and a whole new search. The trials end with the first change that helps, so the
+    // last search is the one with that change.
+    let mut last_coverage = None;
+    let trials = unchanged.try_changes(&searched.need, &mut |change, try_update_and_drains| {
+        searched.replay(search, &cluster, change, input)?;
+
+        let changed = cluster.with_changes(input, &[change])?;
+        try_update_and_drains(&changed.settled)?;
+
+        let watched = searched.requirement.as_slice();
+        let repeated = changed
+            .search(search, &[change], watched, should_continue)
+            .map_err(|stopped| stopped.why)?;
+        last_coverage = repeated.coverage;
+        Ok(repeated.verdict)
+    });
+
+    Some(FindingTrials {
+        finding: searched.need.finding.clone(),
+        requirement: searched.requirement_index,
+        trials,
+        coverage: last_coverage,
+        idle_at: next_second(&cluster.settled),
+    })
+}
+
+/// A finding that needs a remedy, with what a search knows of its cause.
+pub(super) struct SearchedNeed<'n> {
+    pub(super) need: RemedyNeed<'n>,
+    /// The requirement that holds once the finding is gone.
+    pub(super) requirement: Option<&'n Requirement>,
+    requirement_index: Option<usize>,
+    /// Reducing a counterexample can take longer than the search, so it waits for a change to test.
+    counterexample: OnceCell<Option<ParsedScenario>>,
+}
+
+impl<'n> SearchedNeed<'n> {
+    /// Returns None for an expectation that always fails. That is a mistake in the scenario, which
+    /// `swarmlab run` explains.
+    pub(super) fn new(
+        search: &'n impl RemedySearch,
+        mut need: RemedyNeed<'n>,
+        cluster: &SearchedCluster<'_>,
+    ) -> Option<Self> {
+        let (requirement_index, monitored) = search.reported_as(need.finding).unzip();
+        if need.finding.kind == FindingKind::Expected
+            && requirement_index.is_some_and(|it| search.is_always_violated(it))
+        {
+            return None;
+        }
+
+        need.claim = monitored.and_then(MonitoredRequirement::claim);
+        search.add_cause(&mut need, requirement_index, cluster.settled.swarm());
+        Some(Self {
+            need,
+            requirement: monitored.map(|it| &it.requirement),
+            requirement_index,
+            counterexample: OnceCell::new(),
+        })
+    }
+
+    /// Rejects a change with which the counterexample still has the finding.
+    pub(super) fn replay(
+        &self,
+        search: &impl RemedySearch,
+        cluster: &SearchedCluster<'_>,
+        change: &RemedyChange,
+        input: &dyn RemedyInput,
+    ) -> Result<(), TrialFailure> {
+        let finding = self.need.finding;
+        let counterexample = self
+            .counterexample
+            .get_or_init(|| search.reproduction(finding, self.requirement_index));
+        match counterexample {
+            Some(counterexample) => cluster.replay(counterexample, change, input, finding),
+            None => Ok(()),
+        }
+    }
+}
+
+/// The scenario of a search with some changes, and its cluster once that has settled.
+pub(super) struct ChangedCluster<'i> {
+    input: &'i dyn RemedyInput,
+    scenario: ParsedScenario,
+    pub(super) settled: Simulation,
+}
+
+impl ChangedCluster<'_> {
+    /// Repeats the search, and adds the findings that the user's command has beyond its own.
+    pub(super) fn search(
+        &self,
+        search: &impl RemedySearch,
+        changes: &[&RemedyChange],
+        watched: &[&Requirement],
+        should_continue: GoOn<'_>,
+    ) -> Result<RepeatedSearch, StoppedSearch> {
+        let mut repeated =
+            search.search_again(&self.scenario, changes, watched, should_continue)?;
+        self.input
+            .complete(&mut repeated.verdict, &self.scenario, &self.settled);
+        Ok(repeated)
+    }
+}
+
+/// Plays a search whose scenario has the changes under test, and returns its findings.
+///
+/// `watched` has the index of each watched requirement, if the search still has it. The search
+/// stops as soon as one breaks, and `rejection` says why from the number of that turn or run.
+pub(crate) fn play_trial<S: ListedSearch>(
+    mut search: S,
+    watched: &[Option<usize>],
+    should_continue: GoOn<'_>,
+    rejection: fn(&S, usize) -> TrialFailure,
+) -> Result<S::Findings, StoppedSearch> {
+    let mut player = S::Player::default();
+    let stop_if = |search: &S, number: usize, breaks: &dyn Fn(usize) -> bool| match watched
+        .iter()
+        .position(|it| it.is_some_and(breaks))
+    {
+        None => Ok(()),
+        broken => Err(StoppedSearch {
+            broken,
+            why: rejection(search, number),
+        }),
+    };
+
+    // Play the turns from which the search learns which runs it needs.
+    while let Some(level) = search.level() {
+        let mut turns = Vec::new();
+        for number in level.clone() {
+            let turn = search.play_level(&mut player, number);
+            stop_if(&search, number, &|index| S::turn_breaks(&turn, index))?;
+            if !should_continue(number, level.end) {
+                return Err(TrialFailure::Untried.into());
+            }
+            turns.push(turn);
+        }
+        search.add_level(turns);
+    }
+
+    // Play the runs that the search has listed.
+    let mut results = Vec::new();
+    for number in 0..search.run_count() {
+        let result = search
+            .play(&mut player, number, None)
+            .or(Err(TrialFailure::Rejected))?;
+        stop_if(&search, number, &|index| {
+            S::broken(&result).any(|it| it == index)
+        })?;
+        if !should_continue(number, search.run_count()) {
+            return Err(TrialFailure::Untried.into());
+        }
+        results.push(result);
+    }
+    Ok(search.evaluate(&results, Extent::BRIEF))
+}
+
+/// Returns the index of each of the `watched` requirements among those of a changed scenario.
+pub(crate) fn indexes_of(
+    watched: &[&Requirement],
+    requirements: &[MonitoredRequirement],
+) -> Vec<Option<usize>> {
+    let index_of = |wanted: &&Requirement| {
+        let mut candidates = requirements.iter();
+        candidates.position(|it| it.requirement == **wanted)
+    };
+    watched.iter().map(index_of).collect()
+}
+
+/// Returns a copy of `counterexample` in which the steps from `first_step` on, and the end, come
+/// `delay_ns` later. What has always to hold is checked only from `resumes_at` on.
+fn postpone(
+    counterexample: &ParsedScenario,
+    first_step: usize,
+    delay_ns: u64,
+    resumes_at: SimTime,
+) -> ParsedScenario {
+    counterexample.edited(|scenario| {
+        for step in &mut scenario.steps[first_step..] {
+            step.at = step.at + delay_ns;
+        }
+        for expectation in &mut scenario.expectations {
+            if let When::Always { from, to } = &mut expectation.when {
+                *from = resumes_at.max(*from);
+                *to = to.map(|to| to + delay_ns);
+            }
+        }
+        scenario.until = scenario.until.map(|until| until + delay_ns);
+    })
+}
+
+/// The scenario of a search, with its cluster after all steps have run and the swarm has settled.
+pub(super) struct SearchedCluster<'s> {
+    scenario: &'s ParsedScenario,
+    options: RunOptions,
+    settled: Simulation,
+}
+
+impl<'s> SearchedCluster<'s> {
+    /// Returns None if the set-up alone exceeds the budget. Every run would then use the whole
+    /// budget and decide nothing.
+    pub(super) fn new(scenario: &'s ParsedScenario, budget: Budget) -> Option<Self> {
+        let options = RunOptions {
+            untraced: true,
+            forget_past: true,
+            ..budget.into()
+        };
+        let settled = SettledCluster::of(scenario, &options).ok()?.simulation;
+        (!settled.is_over_budget()).then_some(Self {
+            scenario,
+            options,
+            settled,
+        })
+    }
+
+    /// Returns the cluster against which changes are compared. `verdict` is that of the search.
+    pub(super) fn unchanged<'c>(
+        &'c self,
+        input: &'c dyn RemedyInput,
+        verdict: &'c Verdict,
+    ) -> TrialCluster<'c> {
+        TrialCluster {
+            input,
+            scenario: self.scenario,
+            settled: &self.settled,
+            before: self.settled.swarm(),
+            verdict,
+        }
+    }
+
+    /// Makes changes to the input, and lets the cluster settle.
+    pub(super) fn with_changes<'i>(
+        &self,
+        input: &'i dyn RemedyInput,
+        changes: &[&RemedyChange],
+    ) -> Result<ChangedCluster<'i>, TrialFailure> {
+        let scenario = input
+            .with_changes(self.scenario, changes)
+            .ok_or(TrialFailure::Rejected)?;
+        let settled = SettledCluster::of(&scenario, &self.options)
+            .or(Err(TrialFailure::Rejected))?
+            .simulation;
+        Ok(ChangedCluster {
+            input,
+            scenario,
+            settled,
+        })
+    }
+
+    /// Rejects a change with which `counterexample` still has the finding.
+    fn replay(
+        &self,
+        counterexample: &ParsedScenario,
+        change: &RemedyChange,
+        input: &dyn RemedyInput,
+        finding: &RatedFinding,
+    ) -> Result<(), TrialFailure> {
+        // The search repeats a forced update after its operations, which a counterexample cannot
+        // express.
+        if !matches!(change, RemedyChange::ForcedUpdate(_))
+            && let Some(changed) = change.applied_to(counterexample)
+            && self.has_finding(&changed, finding, SimTime::ZERO)
+        {
+            return Err(TrialFailure::Rejected);
+        }
+
+        // Also test the change as a docker command on the running cluster. The other tests have the
+        // change from the start, but here tasks are already placed, and may hold the room that the
+        // change needs.
+        if input.takes_settings()
+            && let Some((with_command, since)) = self.with_command(counterexample, change)
+            && self.has_finding(&with_command, finding, since)
+        {
+            let why = "it helps a new cluster, but not the running one";
+            return Err(TrialFailure::RejectedFor(why.to_owned()));
+        }
+        Ok(())
+    }
+
+    /// Returns a copy of `counterexample` that runs the docker command of a change once
+    /// the cluster has settled, and the time until which its failures and operations are postponed.
+    /// None if the change has no such command, or if a failure strikes during the scenario's own
+    /// steps.
+    fn with_command(
+        &self,
+        counterexample: &ParsedScenario,
+        change: &RemedyChange,
+    ) -> Option<(ParsedScenario, SimTime)> {
+        let is_user_step = |step: &Step| self.scenario.steps.contains(step);
+        let first_added = counterexample
+            .steps
+            .iter()
+            .position(|it| !is_user_step(it))?;
+        if change.service().is_none()
+            || counterexample.steps[first_added..].iter().any(is_user_step)
+        {
+            return None;
+        }
+
+        // Postpone the failures and operations until the command has had time to finish.
+        let command_at = next_second(&self.settled);
+        let resumes_at = (command_at + PATIENCE_NS).max(counterexample.steps[first_added].at);
+        let delay_ns = resumes_at.since(counterexample.steps[first_added].at) + SECOND;
+        let mut postponed = postpone(counterexample, first_added, delay_ns, resumes_at);
+        change.make(&mut postponed, command_at)?;
+        Some((postponed, resumes_at))
+    }
+
+    /// Whether running the counterexample `kept` still produces the finding from `since` on. Also
+    /// true if `kept` cannot start.
+    fn has_finding(&self, kept: &ParsedScenario, finding: &RatedFinding, since: SimTime) -> bool {
+        // Extend the run, because an operation may take longer with the remedy.
+        let kept = kept.edited(|it| it.until = it.until.map(|until| until + PATIENCE_NS));
+        let Ok(mut run) = Simulation::start(&kept, &self.options) else {
+            return true;
+        };
+        let end = run.run_to_end();
+
+        // Use the scenario's expectation only if the user wrote it. A built-in one has the counts
+        // and times of the service before the remedy, so compare findings instead.
+        if finding.kind == FindingKind::Expected {
+            return run
+                .judgements()
+                .iter()
+                .any(|it| it.outcome == ExpectationOutcome::Fails);
+        }
+        let findings = SwarmObserver::of(&run)
+            .since(since)
+            .after_waiting(end == End::Overtime)
+            .findings();
+        findings
+            .iter()
+            .any(|it| it.kind == finding.kind && it.subject == finding.subject)
+    }
+}

@@ -1,0 +1,161 @@
+//! The cases that follow all others of a check: its reboots.
+//!
+//! Stored batches hold the other cases with their numbers and their share of the runs. So these
+//! cases come last, have runs of their own, and are in no combination of faults. They are played,
+//! recorded and reported as any case is.
+
+use std::cmp::Reverse;
+
+use super::cases::nodes_with_commands;
+use super::check::{Check, Search};
+use crate::base::collections::{FlatMap, StableSort as _};
+use crate::run::scenario::ParsedScenario;
+use crate::tools::advice::rehearse::services_on;
+use crate::tools::check::requirements::baseline::BaselineRun;
+use crate::tools::check::requirements::fault::{Case, Kind, Mishap, TimedFault};
+use crate::tools::check::requirements::moments::RECOVERY_NS;
+use crate::tools::check::rounds::random::even_share;
+
+/// The most runs of one case.
+const CASE_RUN_COUNT_MAX: usize = 20;
+/// Beside other cases, these take the runs of the search divided by this, on top of them.
+const RUN_SHARE: usize = 10;
+/// The number of runs that even a very small search has room for.
+const RUN_COUNT_MIN: usize = 10;
+
+/// The appended cases of a check.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct AppendedCases {
+    /// The cases, the most telling first.
+    list: Vec<Case>,
+    run_counts: FlatMap<Case, CaseRunCounts>,
+    /// The number of cases that there would be with enough runs.
+    possible_count: usize,
+}
+
+/// How often a case is played if the check varies ties and timing.
+#[derive(Clone, Copy, Debug)]
+struct CaseRunCounts {
+    directed: usize,
+    random: usize,
+}
+
+impl CaseRunCounts {
+    fn new(total: usize, search: &Search) -> Self {
+        // A number of random runs that the user has asked for is shared among the other cases.
+        let random = match search.random_run_count {
+            Some(_) => 0,
+            None => total / 2,
+        };
+        Self {
+            directed: total - random,
+            random,
+        }
+    }
+}
+
+/// Returns the reboots that a search can try. The latest moment comes first, and then the nodes
+/// with the most services, in case the runs are too few for all.
+pub(super) fn reboots(
+    scenario: &ParsedScenario,
+    baseline: &BaselineRun,
+    search: &Search,
+) -> Vec<TimedFault> {
+    let moment_count = if search.fault_count_max == 0 {
+        0
+    } else if search.kinds.contains(&Kind::Reboot) {
+        baseline.moments.len()
+    } else {
+        usize::from(search.warns_of_reboots)
+    };
+    if moment_count == 0 {
+        return Vec::new();
+    }
+
+    let mut nodes: Vec<&String> = scenario.nodes.iter().map(|node| &node.name).collect();
+    nodes.order_by_key(|node| Reverse(services_on(baseline.ended.swarm(), node).len()));
+
+    let mut reboots = Vec::new();
+    for moment in baseline.moments.iter().rev().take(moment_count) {
+        let busy_nodes = nodes_with_commands(scenario, moment.at..=moment.at + RECOVERY_NS);
+        for node in nodes.iter().filter(|it| !busy_nodes.contains(it.as_str())) {
+            let mishap = Mishap {
+                kind: Kind::Reboot,
+                subject: (*node).clone(),
+            };
+            reboots.push(TimedFault::new(mishap, moment.at, search.lasting_ns));
+        }
+    }
+    reboots
+}
+
+fn run_count_max(search: &Search) -> usize {
+    if search.kinds.iter().all(|&kind| kind == Kind::Reboot) {
+        search.run_count_max
+    } else {
+        (search.run_count_max / RUN_SHARE).max(RUN_COUNT_MIN)
+    }
+}
+
+impl AppendedCases {
+    /// Lists each of `faults` with each seed, as far as the runs reach, and shares the runs.
+    pub(super) fn new(faults: &[TimedFault], seeds: &[u64], search: &Search) -> Self {
+        let run_count = run_count_max(search);
+        let cases = seeds.iter().flat_map(|&seed| {
+            faults.iter().map(move |fault| Case {
+                seed,
+                faults: vec![fault.clone()],
+            })
+        });
+        let list: Vec<Case> = cases.take(run_count).collect();
+
+        let mut run_counts = FlatMap::new();
+        for (position, case) in list.iter().enumerate() {
+            let total = even_share(run_count, list.len(), position).min(CASE_RUN_COUNT_MAX);
+            run_counts.insert(case.clone(), CaseRunCounts::new(total, search));
+        }
+        Self {
+            list,
+            run_counts,
+            possible_count: faults.len().saturating_mul(seeds.len()),
+        }
+    }
+
+    /// Returns the number of directed runs of a case. None if it is not one of these.
+    pub(super) fn draw_count(&self, case: &Case) -> Option<usize> {
+        self.run_counts.get(case).map(|counts| counts.directed)
+    }
+}
+
+impl Check {
+    /// Adds the appended cases to a final list of the others.
+    pub(super) fn append_cases(&mut self) {
+        self.cases.extend(self.appended.list.iter().cloned());
+        if let Some(draws) = &mut self.draws {
+            for (case, counts) in &self.appended.run_counts {
+                draws.random.set_count(case, counts.random);
+            }
+        }
+    }
+
+    /// Whether the harm of a case is only a warning, so that the case tests no requirement.
+    pub(crate) fn only_warns(&self, case: &Case) -> bool {
+        case.has_reboot() && !self.search.kinds.contains(&Kind::Reboot)
+    }
+
+    /// Returns the cases that can fail the check. Those that only warn follow them.
+    pub(crate) fn failing_cases(&self) -> &[Case] {
+        let count = self.cases.partition_point(|case| !self.only_warns(case));
+        &self.cases[..count]
+    }
+
+    /// Returns the number of possible cases with one fault that can fail the check.
+    pub(crate) fn failing_single_count(&self) -> usize {
+        if self.search.kinds.contains(&Kind::Reboot) {
+            self.single_count
+                .saturating_add(self.appended.possible_count)
+        } else {
+            self.single_count
+        }
+    }
+}

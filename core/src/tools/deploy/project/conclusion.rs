@@ -1,0 +1,76 @@
+//! [`conclude_reviewed`] turns the runs of a check into findings as the command-line program does,
+//! so that the libraries report the same findings.
+
+use std::convert::Infallible;
+
+use super::{StackProject, StackReview};
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::ParsedScenario;
+use crate::tools::check::conclusion::report::Extent;
+use crate::tools::check::conclusion::{PlayedSearch, ReportRequest, ReviewedInput, conclude};
+use crate::tools::check::rounds::GoOn;
+
+/// Returns the findings of a search. Remedies are tested if `remedies` is given, until it returns
+/// false.
+pub fn conclude_reviewed<S: PlayedSearch>(
+    search: &S,
+    results: &[S::Run],
+    remedies: Option<GoOn<'_>>,
+) -> S::Findings {
+    StackProject::default().conclude(search, results, Extent::FULL, remedies)
+}
+
+impl StackProject {
+    /// Returns the findings of a search, related to the stack files that its scenario deploys.
+    pub(super) fn conclude<S: PlayedSearch>(
+        &self,
+        search: &S,
+        results: &[S::Run],
+        extent: Extent,
+        remedies: Option<GoOn<'_>>,
+    ) -> S::Findings {
+        let (scenario, budget) = search.subject();
+        let request = ScenarioRequest {
+            extent,
+            scenario,
+            review: self.review(scenario, &budget.into()).ok(),
+            remedies,
+        };
+        let Ok(findings) = conclude(search, results, &request);
+        findings
+    }
+}
+
+struct ScenarioRequest<'a> {
+    extent: Extent,
+    scenario: &'a ParsedScenario,
+    review: Option<StackReview<'a>>,
+    remedies: Option<GoOn<'a>>,
+}
+
+impl ReportRequest for ScenarioRequest<'_> {
+    type Error = Infallible;
+
+    fn extent(&self) -> Extent {
+        self.extent
+    }
+
+    fn tries_remedies(&self) -> bool {
+        self.remedies.is_some()
+    }
+
+    fn goes_on(&self, done: usize, known: usize) -> bool {
+        self.remedies.is_some_and(|go_on| go_on(done, known))
+    }
+
+    fn review(&self, verdict: &mut Verdict) -> Result<(), Infallible> {
+        if let Some(review) = &self.review {
+            review.judge_check(verdict, self.scenario);
+        }
+        Ok(())
+    }
+
+    fn input(&self) -> Option<ReviewedInput<'_>> {
+        self.review.as_ref().map(StackReview::as_input)
+    }
+}
