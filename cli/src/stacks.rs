@@ -16,7 +16,7 @@ use crate::loader::{Loader, Refusal, folder_of};
 use crate::output::complain;
 use crate::{claims, files, input, mask};
 
-/// What a command takes its plain files for. Each keeps the meaning that it was released with.
+/// What a command takes its plain files for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PlainFiles {
     /// The files are one stack, as for `docker stack deploy`.

@@ -10,9 +10,9 @@ fn generated_files_are_current() {
     }
 }
 
-/// A program that names a code has to compile, also after that code is retired.
+/// A program that reads stored results needs the types of retired messages too.
 #[test]
-fn every_released_message_code_is_in_the_typescript_types() {
+fn every_listed_message_code_is_in_the_typescript_types() {
     let types = include_str!("../../../wasm/playground/src/core.ts");
     let (_, rest) = types
         .split_once("type RetiredMessageCode =")

@@ -1,7 +1,6 @@
 //! Finds the entries of `images` that are valid, but are unlikely to do what their author wants.
 //!
-//! These are sentences and no diagnostics, because the released list of codes cannot grow, and
-//! because they need the files beside the scenario.
+//! These are sentences and no diagnostics, because they need the files beside the scenario.
 
 use super::{Action, ParsedScenario, Setting, edit};
 use crate::docker::cli::Invocation;

@@ -1,5 +1,5 @@
 //! The typed form of the faults that readers of a trace tell apart. Their records only have words,
-//! because the trace is a released format.
+//! because stored traces and fingerprints have those.
 
 use std::sync::Arc;
 

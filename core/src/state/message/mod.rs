@@ -8,7 +8,7 @@
 //! The Korean is in `wasm/playground/src/messages`.
 //!
 //! A code is never reused for another meaning. To change what a message says, add a new one.
-//! A released message that is no longer written moves to `retired`.
+//! A message that is no longer written moves to `retired`, because stored results have it.
 //!
 //! Messages are not data. The core decides from typed values and makes the words last. Only a
 //! reader of stored results looks at a code or an argument, which a tidy rule checks.

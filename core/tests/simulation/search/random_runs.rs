@@ -165,7 +165,7 @@ fn an_interrupted_check_keeps_its_finished_random_runs() {
     assert!(draws.all(|it| it.random_count <= 50));
 
     results.pop();
-    let findings = batch.findings(results);
+    let findings = batch.findings(&results);
     let certainty = findings.verdict.certainty.expect("a search");
     assert_eq!(certainty.kind, CertaintyKind::NotDecided);
     assert_eq!((certainty.random_runs, findings.missing), (550, 50));

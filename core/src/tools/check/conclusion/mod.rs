@@ -4,7 +4,7 @@
 // A violating run is a `RunRecipe`. `reduction` shrinks it, `odds` repeats it with random seeds,
 // and `chains` plays it with a log of causes. `counterexample` presents it with the `account` that
 // `swarmlab run` would give, and `remedies` tests changes against it. `failures` and `operations`
-// choose the runs for that, and hold the results in the two released forms. `table` says what
+// choose the runs for that, and hold the results of the two searches. `table` says what
 // becomes of each service, and `fix_plan` tests fixes together. `overview` writes the report of
 // both searches, and `report` lists their requirements.
 pub(crate) mod account;

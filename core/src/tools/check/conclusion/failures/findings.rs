@@ -376,9 +376,8 @@ impl Check {
 impl CaseBatch {
     /// Returns the findings so far. `results` holds the results in the order of the batch's runs,
     /// and may stop early. The check cannot pass while results are missing.
-    #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
-    pub fn findings(&self, results: Vec<CaseResult>) -> Findings {
-        let mut findings = self.findings_without_odds(&results);
+    pub fn findings(&self, results: &[CaseResult]) -> Findings {
+        let mut findings = self.findings_without_odds(results);
         findings.measure_odds(Extent::FULL);
         findings
     }

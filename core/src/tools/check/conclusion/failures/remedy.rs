@@ -1,5 +1,4 @@
-//! The remedies of a check: what has led to a finding, the check with a change, and the released
-//! form of the result.
+//! The remedies of a check: what has led to a finding, the check with a change, and the result.
 
 use serde::Serialize;
 

@@ -1,5 +1,5 @@
 //! The remedies of a search for sequences: what has led to a finding, the search with a change, and
-//! the released form of the result.
+//! the result.
 
 use serde::Serialize;
 
