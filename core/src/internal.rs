@@ -31,7 +31,7 @@ pub mod batch {
 
 pub mod cases {
     pub use crate::tools::lab::cases::{
-        DrawnOperation, PlacementCases, ServiceFeature, placements, placements_on,
+        DrawnOperation, PlacementCase, PlacementCases, ServiceFeature, placements, placements_on,
     };
 }
 

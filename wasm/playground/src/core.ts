@@ -1103,8 +1103,8 @@ export interface MessageArgs {
    * @example {subjects} turns unhealthy */
   "check.unhealthy": { subjects: string[] };
   /** A node shuts down its engine, and starts again at once.
-   * @example {node} reboots */
-  "check.reboot": { node: string };
+   * @example {subjects} reboots */
+  "check.reboots": { subjects: string[] };
   /** Several failures in one run.
    * @example {first}, {others} */
   "check.failures": { first: Message; others: Message };
@@ -1216,9 +1216,6 @@ export interface MessageArgs {
   /** Something that has gone wrong in one of the runs.
    * @example finding */
   "compare.finding": Record<never, never>;
-  /** Something that waits without end in one of the runs.
-   * @example waits */
-  "compare.waits": Record<never, never>;
   /** An expectation that fails.
    * @example ✗ {seen} */
   "compare.fails": { seen: Message };
@@ -1231,9 +1228,6 @@ export interface MessageArgs {
   /** A part of a whole.
    * @example {count} of {all} */
   "compare.count_of": { count: number; all: number };
-  /** Nothing took any time.
-   * @example never */
-  "compare.never": Record<never, never>;
   /** An update that goes on at the end of the run.
    * @example has not ended */
   "compare.not_ended": Record<never, never>;
@@ -2084,6 +2078,9 @@ export interface MessageArgs {
   /** A machine cannot join without a leader.
    * @example {machine} finds no leader: it cannot join */
   "fault.no_leader_to_join": { machine: string };
+  /** An event has no manager at which its command could be typed.
+   * @example no manager is up to run `{line}` */
+  "fault.no_manager": { line: string };
   /** A machine cannot join, because there is no swarm.
    * @example there is no swarm that {machine} could join */
   "fault.no_swarm_to_join": { machine: string };
@@ -2552,24 +2549,6 @@ export interface MessageArgs {
   /** Changes that place a task only together.
    * @example {first} and {others} */
   "placement.changes": { first: Message; others: Message };
-  /** The first task of a group, or one by itself.
-   * @example the best of the nodes that pass */
-  "placement.best": Record<never, never>;
-  /** The node before it has got a task, and is worse now.
-   * @example after the previous task, this node became the better one */
-  "placement.became_better": Record<never, never>;
-  /** The node gets another task.
-   * @example the node that got the task before is still no worse than the next */
-  "placement.still_best": Record<never, never>;
-  /** All nodes have as many tasks as they should have, and tasks are left.
-   * @example the candidates are balanced, so they take turns */
-  "placement.in_turn": Record<never, never>;
-  /** The better nodes are full.
-   * @example the nodes before it have no room left */
-  "placement.others_are_full": Record<never, never>;
-  /** A task of a global service, or one with a cluster volume.
-   * @example it belongs there, and the node can take it */
-  "placement.belongs_here": Record<never, never>;
   /** SwarmKit's reason why no node takes a task.
    * @example {error} */
   "placement.no_node": { error: string };
@@ -2585,9 +2564,6 @@ export interface MessageArgs {
   /** The node of the other run does not pass in this one.
    * @example {node} cannot take it: {reason} */
   "placement.cannot_take": { node: string; reason: Message };
-  /** The spread preferences decide.
-   * @example {node} is in another group of the spread preference, which has enough tasks */
-  "placement.other_branch": { node: string };
   /** Recent failures decide.
    * @example it has fewer recent failures of the service ({count}) than {node} ({other_count}) */
   "placement.fewer_failures": { count: number; node: string; other_count: number };
@@ -3059,9 +3035,6 @@ export interface MessageArgs {
   /** What helps against `busy`.
    * @example more replicas */
   "traffic.add_replicas": Record<never, never>;
-  /** A task has moved, and its volume has not.
-   * @example {what} */
-  "risk.data_left_behind": { what: string };
   /** A service mounts another volume at the same place, or none.
    * @example starts without its data, because the volume {volume} is no longer mounted at {target} */
   "risk.volume_replaced": { volume: string; target: string };
@@ -5226,602 +5199,147 @@ export interface MessageArgs {
    * @example {first}, {rest} */
   "timetable.comma": { first: Message; rest: Message };
   /** A sentence that is true of runs which no earlier sentence has counted.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "answer.in_other_runs": { sentence: Message; count: number };
   /** The variants differ, but not in these services.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "answer.unaffected": { services: Message };
   /** The harms that are each too rare to be named.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "answer.something_wrong": Record<never, never>;
   /** No service is ever down.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "answer.all_stay_up": Record<never, never>;
   /** The services that no other sentence names are never down.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "answer.others_stay_up": Record<never, never>;
   /** The log of a run is full.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "answer.too_long_to_follow": Record<never, never>;
   /** The last requests of a client fail.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "answer.requests_keep_failing": Record<never, never>;
   /** Tasks of the services that no sentence has named.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "answer.other_tasks": { count: Message; most: number };
   /** Tasks on workers among which chance decides.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "answer.on_workers": { tasks: Message };
   /** Tasks on managers among which chance decides.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "answer.on_managers": { tasks: Message };
   /** Tasks are neither restarted nor moved.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "answer.are_kept": { tasks: Message; most: number };
   /** Tasks got successors during a partition, which has ended.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "answer.run_while_cut_off": { tasks: Message; most: number };
   /** Slots are in a restart loop.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "answer.fail_in_loop": { tasks: Message; most: number };
+  /** A node shuts down its engine, and starts again at once.
+   * Only stored results have it. */
+  "check.reboot": { node: string };
+  /** Something that waits without end in one of the runs.
+   * Only stored results have it. */
+  "compare.waits": Record<never, never>;
+  /** Nothing took any time.
+   * Only stored results have it. */
+  "compare.never": Record<never, never>;
   /** A service always had its tasks.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.all_run": Record<never, never>;
   /** The number of nodes that have tasks of a service.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.on_nodes": { count: number };
   /** A row with one of its cells, as the answer of a variant.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.answer": { what: Message; value: Message };
   /** An answer that is good news, with bad news that lasts.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.but": { answer: Message; other: Message };
   /** The usual outcome, and a frequent bad one of the same row.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.or": { answer: Message; other: Message };
   /** The answer of a variant without any finding.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.nothing_wrong": Record<never, never>;
   /** An answer that depends on chance.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.by_chance": { answer: Message; count: number; runs: number };
   /** Why the quorum is lost.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.no_majority": { left: number; total: number; needed: number };
   /** Why a command is refused.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.needs_quorum": Record<never, never>;
   /** Why tasks are missing after a step.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.after_step": { step: string; lost: number; wanted: number };
   /** Why tasks are missing during an update.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.stops_first": { lost: number; wanted: number };
   /** Why tasks are missing after a fault during an update.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.struck_during_update": { step: string; lost: number; wanted: number };
   /** How an outage has ended.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.until_runs_on": { cause: Message; node: string };
   /** Why tasks are missing for good.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.not_replaced": Record<never, never>;
   /** Why a service has so many tasks.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.wanted": { count: number };
   /** Why the tasks of a service are on so many nodes.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.eligible": { tasks: number; nodes: number };
   /** A node has fewer tasks than others, with docker's error.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.failed_to_start": { node: string; error: string };
   /** A node has fewer tasks than others because of its availability.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.node_is_paused": { node: string };
   /** No more is known of a difference.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "experiment.follows_from": { changes: string[] };
   /** A step has run a command that no other sentence is about.
-   * @deprecated Only results of earlier versions have it. */
+   * Only stored results have it. */
   "narration.typed": { command: string };
+  /** The first task of a group, or one by itself.
+   * Only stored results have it. */
+  "placement.best": Record<never, never>;
+  /** The node before it has got a task, and is worse now.
+   * Only stored results have it. */
+  "placement.became_better": Record<never, never>;
+  /** The node gets another task.
+   * Only stored results have it. */
+  "placement.still_best": Record<never, never>;
+  /** All nodes have as many tasks as they should have, and tasks are left.
+   * Only stored results have it. */
+  "placement.in_turn": Record<never, never>;
+  /** The better nodes are full.
+   * Only stored results have it. */
+  "placement.others_are_full": Record<never, never>;
+  /** A task of a global service, or one with a cluster volume.
+   * Only stored results have it. */
+  "placement.belongs_here": Record<never, never>;
+  /** The spread preferences decide.
+   * Only stored results have it. */
+  "placement.other_branch": { node: string };
+  /** A task has moved, and its volume has not.
+   * Only stored results have it. */
+  "risk.data_left_behind": { what: string };
 }
 
 /** Something to tell a user: in English, and as data for other languages. */
-export type Message =
-  | {
-      [Code in keyof MessageArgs]: { code: Code; args: MessageArgs[Code]; text: string };
-    }[Exclude<keyof MessageArgs, LaterMessageCode>]
-  | { code: LaterMessageCode; args: MessageArgs[LaterMessageCode]; text: string };
+export interface Message<Code extends keyof MessageArgs = keyof MessageArgs> {
+  code: Code;
+  args: MessageArgs[Code];
+  text: string;
+}
 
-/** The codes since 0.6. They do not narrow `args`, whose type is `MessageArgs[CODE]`. */
-type LaterMessageCode =
-  | "check.seen_to_end"
-  | "check.nobody_serves_to_end"
-  | "check.reboot"
-  | "experiment.outage_not_tested"
-  | "experiment.cache_lost"
-  | "experiment.on_one_node"
-  | "experiment.stopped_late"
-  | "experiment.started_first"
-  | "experiment.outdated_build"
-  | "fault.no_node_matches"
-  | "fault.nothing_struck"
-  | "fault.registry_stopped"
-  | "fault.registries_stopped"
-  | "fault.registry_stopped_already"
-  | "fault.registry_started"
-  | "fault.registries_started"
-  | "fault.registry_not_stopped"
-  | "fault.managers_gone"
-  | "finding.network_wait"
-  | "finding.upgrade_for_networks"
-  | "finding.ends_with_engine"
-  | "finding.fails_by_chance"
-  | "finding.passes_by_chance"
-  | "finding.ignored_key"
-  | "finding.ignored_spread"
-  | "finding.open_port"
-  | "finding.random_network"
-  | "finding.mixed_labels"
-  | "finding.no_socket"
-  | "finding.may_be_too_new"
-  | "finding.if_path_is_shared"
-  | "finding.unless_data_is_moved"
-  | "finding.stated_data_lost"
-  | "finding.on_condition"
-  | "finding.both_conditions"
-  | "finding.once_data_is_saved"
-  | "finding.if_mount_holds_data"
-  | "finding.if_nothing_is_kept"
-  | "finding.once_pinned"
-  | "finding.if_one_node_fits"
-  | "finding.once_node_is_active"
-  | "finding.once_hostname_is_fixed"
-  | "finding.ask_what_is_kept"
-  | "finding.follow_volume"
-  | "finding.copy_data_first"
-  | "finding.do_without_key"
-  | "finding.spread_over_label"
-  | "finding.unpublish_port"
-  | "finding.name_network"
-  | "finding.keep_swarm_labels"
-  | "finding.mount_socket"
-  | "finding.write_version"
-  | "tip.pasted_placeholder"
-  | "cause.with_hidden_cause"
-  | "cause.over_memory_limit"
-  | "cause.node_out_of_memory"
-  | "cause.registry_away"
-  | "cause.tag_missing"
-  | "cause.no_login"
-  | "cause.with_remedy"
-  | "cause.raise_memory_limit"
-  | "cause.reserve_memory"
-  | "cause.bring_image"
-  | "cause.keep_digest"
-  | "cause.send_login"
-  | "cause.data_lost_with_task"
-  | "cause.cache_lost_with_task"
-  | "cause.stranded"
-  | "cause.until_network_joined"
-  | "narration.partly_recovered"
-  | "narration.out_of_reach"
-  | "narration.runs_twice"
-  | "narration.scaled"
-  | "narration.down"
-  | "narration.lacks_tasks"
-  | "narration.has_all_tasks"
-  | "narration.requests_fail"
-  | "narration.requests_fail_for"
-  | "narration.requests_recovered"
-  | "answer.about"
-  | "answer.roughly"
-  | "answer.share_fails"
-  | "answer.in_every_run"
-  | "answer.in_some_runs"
-  | "answer.in_those_runs"
-  | "answer.in_some_of_those_runs"
-  | "answer.that_is_if"
-  | "answer.if_start"
-  | "answer.and_also"
-  | "answer.and"
-  | "answer.affected_nodes"
-  | "answer.nodes_affected_at"
-  | "answer.nodes_have"
-  | "answer.nodes_lack"
-  | "answer.but_not"
-  | "answer.only"
-  | "answer.no_task"
-  | "answer.a_task"
-  | "answer.a_task_of"
-  | "answer.nodes_are_workers"
-  | "answer.nodes_do_not_lead"
-  | "answer.nodes_lead"
-  | "answer.with_other_placements"
-  | "answer.harms"
-  | "answer.can_lose_data"
-  | "answer.can_leave_data"
-  | "answer.can_stay_down"
-  | "answer.can_lose_quorum"
-  | "answer.can_be_down"
-  | "answer.can_lack_replicas"
-  | "answer.update_can_fail"
-  | "answer.can_run_twice"
-  | "answer.command_can_fail"
-  | "answer.requests_can_fail"
-  | "answer.can_go_wrong"
-  | "answer.every_service_stays_up"
-  | "answer.with_shared_data"
-  | "answer.rollback_does"
-  | "answer.leader_by_chance"
-  | "answer.outage_without_requests"
-  | "answer.also_at_end"
-  | "answer.or_much_the_same"
-  | "answer.nothing_measured"
-  | "answer.nothing_measured_here"
-  | "answer.more_harm"
-  | "answer.some_container_is"
-  | "answer.command_succeeds"
-  | "answer.healthy_node_marked"
-  | "answer.nothing_changes"
-  | "answer.cannot_tell"
-  | "answer.never_answers"
-  | "answer.change_is_idle"
-  | "answer.step_is_idle"
-  | "answer.limits_unread"
-  | "answer.registry_unused"
-  | "answer.registry_emptied"
-  | "answer.kernel_options_unread"
-  | "answer.never_updated"
-  | "answer.update_never_fails"
-  | "answer.never_rolled_back"
-  | "answer.never_restarted"
-  | "answer.never_stopped"
-  | "answer.keep_exiting"
-  | "answer.finish"
-  | "answer.command_accepted"
-  | "answer.prints_hidden"
-  | "answer.tasks"
-  | "answer.tasks_of"
-  | "answer.only_task_of"
-  | "answer.both_tasks_of"
-  | "answer.all_tasks_of"
-  | "answer.some_tasks_of"
-  | "answer.none_replaced"
-  | "answer.after_gap"
-  | "answer.on_nodes"
-  | "answer.on_same_nodes"
-  | "answer.back_on_same_nodes"
-  | "answer.on_other_nodes"
-  | "answer.stop_unnoticed"
-  | "answer.are_replaced"
-  | "answer.are_duplicated"
-  | "answer.run_while_out_of_reach"
-  | "answer.but_still_run"
-  | "answer.fail_from_start"
-  | "answer.stay_new"
-  | "answer.await_replacement"
-  | "answer.complete_in_loop"
-  | "answer.complete_once"
-  | "answer.are_not_replaced"
-  | "answer.go_with_nodes"
-  | "answer.are_removed"
-  | "answer.are_added"
-  | "answer.come_and_go"
-  | "answer.stay_pending"
-  | "answer.nodes"
-  | "answer.nodes_removed"
-  | "answer.nodes_left"
-  | "answer.nodes_down"
-  | "answer.nodes_down_unnoticed"
-  | "answer.nodes_down_without_leader"
-  | "answer.nodes_drained"
-  | "answer.nodes_paused"
-  | "answer.nodes_reactivated"
-  | "answer.nodes_back"
-  | "answer.nodes_back_unnoticed"
-  | "answer.nodes_return_empty"
-  | "page.without_constrained_machine"
-  | "page.as_in_0_4"
-  | "page.as_in_0_3"
-  | "reason.only_node"
-  | "reason.only_node_of_group"
-  | "reason.global"
-  | "reason.group"
-  | "reason.unlabelled"
-  | "reason.emptier_group"
-  | "reason.share"
-  | "reason.group_tie"
-  | "reason.group_full"
-  | "reason.handed_on"
-  | "reason.filled_first"
-  | "reason.turn"
-  | "reason.within"
-  | "reason.broken_by_name"
-  | "reason.broken_by_seed"
-  | "reason.broken_by_choice"
-  | "reason.favourite"
-  | "reason.unknown_favourite"
-  | "reason.label_nodes"
-  | "reason.all_removed"
-  | "reason.unsettled_slot"
-  | "reason.fullest_node"
-  | "reason.not_running"
-  | "reason.higher_slot"
-  | "reason.order_on_node"
-  | "reason.removal_ignores_spread"
-  | "reason.unstable_removal"
-  | "reason.spread_ignored"
-  | "reason.spread_unlabelled"
-  | "reason.correct_constraint"
-  | "reason.stop_first"
-  | "reason.first_then"
-  | "reason.either"
-  | "explanation.uneven"
-  | "explanation.incomplete"
-  | "explanation.even_over_label"
-  | "explanation.even_over_nodes"
-  | "explanation.even_as_allowed"
-  | "explanation.on_only_node"
-  | "explanation.has"
-  | "explanation.global"
-  | "explanation.job"
-  | "explanation.replicated_summary"
-  | "explanation.short_summary"
-  | "explanation.global_summary"
-  | "explanation.job_summary"
-  | "explanation.with_pending"
-  | "explanation.on_node"
-  | "explanation.in_group"
-  | "explanation.on_nodes"
-  | "explanation.in_groups"
-  | "explanation.unlabelled_group"
-  | "explanation.no_tasks"
-  | "explanation.tasks_at"
-  | "explanation.count_at"
-  | "explanation.places"
-  | "explanation.extremes"
-  | "explanation.within"
-  | "explanation.total"
-  | "explanation.per_node"
-  | "explanation.range_per_node"
-  | "explanation.pending"
-  | "explanation.this_service"
-  | "explanation.imported"
-  | "explanation.created"
-  | "explanation.scaled_to"
-  | "explanation.scaled"
-  | "explanation.updated"
-  | "explanation.rolled_back"
-  | "explanation.tasks_failed"
-  | "explanation.tasks_exited"
-  | "explanation.task_ended"
-  | "explanation.room_freed"
-  | "explanation.nodes_joined"
-  | "explanation.nodes_drained"
-  | "explanation.nodes_paused"
-  | "explanation.nodes_activated"
-  | "explanation.nodes_down"
-  | "explanation.nodes_back"
-  | "explanation.nodes_relabelled"
-  | "explanation.nodes_changed"
-  | "explanation.nodes_removed"
-  | "explanation.several_events"
-  | "explanation.more_events"
-  | "explanation.continued"
-  | "explanation.history_unknown"
-  | "explanation.reason_unknown"
-  | "explanation.last_error"
-  | "explanation.last_error_with_cause"
-  | "explanation.constraints_enforced"
-  | "explanation.no_rebalancing"
-  | "explanation.limits_ignored"
-  | "explanation.unlabelled_share"
-  | "explanation.missing_key_passes"
-  | "explanation.old_task_counts"
-  | "explanation.goes_to"
-  | "explanation.earlier"
-  | "explanation.to_prevent"
-  | "explanation.unreplaced"
-  | "explanation.scaling_stops"
-  | "explanation.scaling_picks"
-  | "explanation.is_down"
-  | "explanation.is_drained"
-  | "explanation.is_paused"
-  | "explanation.is_not_ready"
-  | "explanation.node_unavailable"
-  | "explanation.constraint_unmet"
-  | "explanation.lacks_room"
-  | "explanation.at_limit"
-  | "explanation.lacks_plugin"
-  | "explanation.job_completed"
-  | "explanation.unconfirmed"
-  | "explanation.not_replaced"
-  | "explanation.not_created"
-  | "explanation.last_completed"
-  | "explanation.last_ended"
-  | "explanation.last_left"
-  | "explanation.joined_later"
-  | "explanation.lost_tie"
-  | "explanation.lost_to_emptier"
-  | "explanation.lost"
-  | "explanation.service_is_empty"
-  | "explanation.imported_elsewhere"
-  | "explanation.not_replayed"
-  | "explanation.not_recorded"
-  | "explanation.none_stayed"
-  | "explanation.node_is_empty"
-  | "explanation.node_has"
-  | "explanation.node_summary"
-  | "explanation.long_node_summary"
-  | "explanation.count_of"
-  | "explanation.node_state"
-  | "explanation.reserved"
-  | "explanation.holds_cpus"
-  | "explanation.holds_memory"
-  | "explanation.holds_port"
-  | "explanation.removed_service"
-  | "explanation.no_quorum"
-  | "explanation.no_engine"
-  | "service_table.nothing_fails"
-  | "service_table.crash"
-  | "service_table.zone"
-  | "service_table.cut_off"
-  | "service_table.engine_fails"
-  | "service_table.cut_off_or_hangs"
-  | "service_table.killed"
-  | "service_table.unhealthy"
-  | "service_table.killed_or_unhealthy"
-  | "service_table.reboot"
-  | "service_table.engine_stops"
-  | "service_table.reboot_or_stop"
-  | "service_table.several"
-  | "service_table.not_tested"
-  | "service_table.meant_to_end"
-  | "service_table.up"
-  | "service_table.loses_requests"
-  | "service_table.update_stops"
-  | "service_table.rarely_down"
-  | "service_table.down"
-  | "service_table.loses_tasks"
-  | "service_table.down_until_repair"
-  | "service_table.stays_down"
-  | "service_table.never_starts"
-  | "service_table.and_runs_twice"
-  | "service_table.no_data"
-  | "service_table.unknown_data"
-  | "service_table.shared_data"
-  | "service_table.kept_data"
-  | "service_table.data_per_node"
-  | "service_table.data_at_risk"
-  | "service_table.data_may_be_lost"
-  | "service_table.data_left_behind"
-  | "service_table.data_lost"
-  | "timetable.the_leader"
-  | "timetable.node_of"
-  | "timetable.nodes_of"
-  | "timetable.all_managers"
-  | "timetable.all_workers"
-  | "timetable.nodes_with"
-  | "timetable.drained"
-  | "timetable.activated"
-  | "timetable.shut_down"
-  | "timetable.off"
-  | "timetable.lose_power"
-  | "timetable.come_back"
-  | "timetable.join"
-  | "timetable.lose_disks"
-  | "timetable.engines_stop"
-  | "timetable.engine_killed"
-  | "timetable.engine_hangs"
-  | "timetable.agent_hangs"
-  | "timetable.engine_continues"
-  | "timetable.killed"
-  | "timetable.falls_ill"
-  | "timetable.cut_off"
-  | "timetable.muted"
-  | "timetable.overlay_blocked"
-  | "timetable.gossip_blocked"
-  | "timetable.slow"
-  | "timetable.fast"
-  | "timetable.healed"
-  | "timetable.pushed"
-  | "timetable.calls"
-  | "timetable.interrupted"
-  | "timetable.reboot"
-  | "timetable.runs"
-  | "timetable.run_on"
-  | "timetable.and_fails"
-  | "timetable.registries_away"
-  | "timetable.registries_back"
-  | "timetable.registry_away"
-  | "timetable.registry_back"
-  | "timetable.idle_step"
-  | "timetable.no_manager_left"
-  | "timetable.quorum_lost"
-  | "timetable.quorum_back"
-  | "timetable.leader_lost"
-  | "timetable.lead"
-  | "timetable.marked_down"
-  | "timetable.miss_heartbeats"
-  | "timetable.ready_again"
-  | "timetable.booted"
-  | "timetable.locked"
-  | "timetable.expired"
-  | "timetable.stranded"
-  | "timetable.update_begins"
-  | "timetable.update_paused"
-  | "timetable.update_complete"
-  | "timetable.rollback_begins"
-  | "timetable.rollback_paused"
-  | "timetable.rollback_complete"
-  | "timetable.requests_fail"
-  | "timetable.plain"
-  | "timetable.pending"
-  | "timetable.start"
-  | "timetable.with_image"
-  | "timetable.on_host"
-  | "timetable.after_delay"
-  | "timetable.after_preparation"
-  | "timetable.on_wrong_port"
-  | "timetable.pass_checks"
-  | "timetable.listen"
-  | "timetable.serve"
-  | "timetable.told_to_stop"
-  | "timetable.unhealthy"
-  | "timetable.paused"
-  | "timetable.out_of_reach"
-  | "timetable.stop"
-  | "timetable.stop_as_unhealthy"
-  | "timetable.evicted"
-  | "timetable.exit"
-  | "timetable.exit_with_zero"
-  | "timetable.fail"
-  | "timetable.rejected"
-  | "timetable.with_reason"
-  | "timetable.repeated_once"
-  | "timetable.repeated"
-  | "timetable.same"
-  | "timetable.same_as"
-  | "timetable.more"
-  | "timetable.more_with_image"
-  | "timetable.keep_restarting"
-  | "timetable.cut"
-  | "timetable.end_unknown"
-  | "timetable.clauses"
-  | "timetable.still_running"
-  | "timetable.not_replaced"
-  | "timetable.removed"
-  | "timetable.looping"
-  | "timetable.running_twice"
-  | "timetable.still_new"
-  | "timetable.still_paused"
-  | "timetable.still_pending"
-  | "timetable.stuck"
-  | "timetable.untouched"
-  | "timetable.many_untouched"
-  | "timetable.running_images"
-  | "timetable.back_unnoticed"
-  | "timetable.back_empty"
-  | "timetable.listed_down"
-  | "timetable.unlisted"
-  | "timetable.unreachable"
-  | "timetable.volume"
-  | "timetable.still_there"
-  | "timetable.requests_failed"
-  | "timetable.others"
-  | "timetable.comma"
-  | "answer.too_long_to_follow"
-  | "answer.requests_keep_failing"
-  | "answer.other_tasks"
-  | "answer.on_workers"
-  | "answer.on_managers"
-  | "answer.are_kept"
-  | "answer.run_while_cut_off"
-  | "answer.fail_in_loop"
-  | "narration.typed";
-
-/** The codes that only earlier versions write. Programs and stored results may still have them. */
+/** The codes that only stored results have. */
 export type RetiredMessageCode =
   | "answer.in_other_runs"
   | "answer.unaffected"
@@ -5836,6 +5354,9 @@ export type RetiredMessageCode =
   | "answer.are_kept"
   | "answer.run_while_cut_off"
   | "answer.fail_in_loop"
+  | "check.reboot"
+  | "compare.waits"
+  | "compare.never"
   | "experiment.all_run"
   | "experiment.on_nodes"
   | "experiment.answer"
@@ -5855,7 +5376,15 @@ export type RetiredMessageCode =
   | "experiment.failed_to_start"
   | "experiment.node_is_paused"
   | "experiment.follows_from"
-  | "narration.typed";
+  | "narration.typed"
+  | "placement.best"
+  | "placement.became_better"
+  | "placement.still_best"
+  | "placement.in_turn"
+  | "placement.others_are_full"
+  | "placement.belongs_here"
+  | "placement.other_branch"
+  | "risk.data_left_behind";
 
 /** What the playground says and draws about a run. */
 export interface Narration {

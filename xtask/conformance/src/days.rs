@@ -52,8 +52,14 @@ struct RecordedCommand {
 enum RegistryEvent {
     /// This tag has moved to another image.
     Push(String),
-    /// This registry refuses connections from now on.
-    StopRegistry(String),
+    /// These registries refuse connections from now on.
+    StopRegistry(StoppedRegistries),
+}
+
+#[derive(Clone, Debug, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum StoppedRegistries {
+    All,
 }
 
 impl RegistryEvent {
@@ -62,8 +68,8 @@ impl RegistryEvent {
             Self::Push(image) => Action::Push {
                 image: image.clone(),
             },
-            Self::StopRegistry(host) => Action::StopRegistry {
-                registries: RegistrySelector::Host(host.clone()),
+            Self::StopRegistry(StoppedRegistries::All) => Action::StopRegistry {
+                registries: RegistrySelector::All,
             },
         }
     }

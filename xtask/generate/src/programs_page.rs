@@ -27,7 +27,7 @@ const CONSOLE_INTRODUCTION: &str = "\
 ## In the shell and the playground
 
 The commands below work in the shell and the playground. The steps of a scenario can run only some of them: `docker`, `@NODE`, `drain`,
-`activate`, `ssh NODE COMMAND`, `systemctl`, `service`, and `reboot` without the name of a node.
+`activate`, `ssh NODE COMMAND`, `systemctl`, `service`, and `reboot`. With the name of a node, `reboot` has to be the whole line.
 In a step, a failure such as `crash` is [a key](scenario.md#step) and not a command.
 ";
 

@@ -63,7 +63,8 @@ fn everything_goes_wrong_once() {
 
             ✗ The check fails. Its 315 runs cover every placement, with the earliest and latest timings. Each
               run had one failure (crash, partition, kill-engine, freeze, kill), repaired after 1m0s. A sample
-              of 40 further runs had a reboot. The times are the longest in these runs.
+              of 23 further runs had a reboot. A node that reboots is back at once. The times are the longest in
+              these runs.
         "#]],
     );
     let calm = [

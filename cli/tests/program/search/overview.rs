@@ -56,7 +56,7 @@ fn the_report_says_what_becomes_of_each_service_and_what_to_do() {
 
                          a node loses       a node is cut off,      its process  a node         data when it
                   tasks  power              or hangs                is killed    reboots        is replaced
-          queue   1      down until repair  down until repair,      down 6s      down 33s       may be lost
+          queue   1      down until repair  down until repair,      down 6s      down 7s        may be lost
                                             runs twice
           db      1      down 22s           down 22s, runs twice    down 6s      down 10s       left behind
           mailer  1      down 49s           down 50s, runs twice    down 6s      may stay down  unknown
@@ -81,7 +81,7 @@ fn the_report_says_what_becomes_of_each_service_and_what_to_do() {
               Cost: db has to lock its files, because a node that comes back starts the new task while the
                 old one stops.
           2. If mailer keeps nothing in memory or on disk, restart mailer whenever it ends.
-              If manager2 reboots, mailer has 0 of 1 tasks running; mailer.1 is not replaced, because the
+              If worker2 reboots, mailer has 0 of 1 tasks running; mailer.1 is not replaced, because the
                 restart condition is on-failure.
               In a stack file, that is `deploy: {restart_policy: {condition: any}}`.
               Cost: mailer may lose what it keeps. If it keeps nothing, state `keeps-nothing` for it under
@@ -107,8 +107,8 @@ fn the_report_says_what_becomes_of_each_service_and_what_to_do() {
 
         ✗ The check fails. It played 120 runs, a sample of placements and timings. Each run had one failure
           (crash, partition, kill-engine, freeze, kill), repaired after 1m0s. A sample of 12 further runs
-          had a reboot. The times are the longest in these runs, and assume that programs start within a
-          second.
+          had a reboot. A node that reboots is back at once. The times are the longest in these runs, and
+          assume that programs start within a second.
     "#]].assert_eq(&report);
     assert_eq!(code, Some(1));
 }

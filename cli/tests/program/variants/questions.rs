@@ -444,14 +444,16 @@ fn five_services_fit_forty_lines_and_get_a_row_each_in_the_table() {
 }
 
 #[test]
-fn a_long_command_has_a_short_name_that_can_be_replayed() {
+fn a_long_command_has_a_short_label_and_is_replayed_by_its_name() {
     let vary = "web.yaml --vary 'run=docker node update --availability pause worker1,docker node update --availability drain worker1'";
     ask(
         vary,
         &["✓ --availability pause: ", "✓ --availability drain: "],
         "",
     );
-    assert!(report(&format!("{vary} --replay drain#2")).contains("--availability drain worker1"));
+    let name = "run=docker node update --availability drain worker1";
+    let replayed = report(&format!("{vary} --replay '{name}#2'"));
+    assert!(replayed.contains("--availability drain worker1"));
 }
 
 #[test]

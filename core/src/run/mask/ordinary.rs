@@ -21,7 +21,7 @@ pub(super) const WORDS: &str = "\
     note nothing notice null on-failure one-node one-task only open order orphaned other \
     others-are-full outage output overlay overtime password path pause pending pitfall placed plan \
     platform plugin port-change port_change ports power preparing process quiet quorum-at-risk \
-    random reachable reached realistic recovers refused rejected remove-engine-label \
+    random reachable reached realistic reboot recovers refused rejected remove-engine-label \
     remove-node-label removed replica replicas replicated requests reset resource restart-window \
     restarts-used-up role rollback_completed rollback_paused rollback_started rolled-back running \
     runs-twice same-node sample sctp secret secrets seeded sequences served service services \

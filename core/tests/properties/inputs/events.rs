@@ -31,7 +31,7 @@ const NODES: [&str; 9] = [
 ];
 
 /// Each event with what follows it. `N` stands for nodes.
-const EVENTS: [[&str; 2]; 19] = [
+const EVENTS: &[[&str; 2]] = &[
     ["crash N", "recover N"],
     ["down N", "recover N"],
     ["stop-engine N", "recover N"],

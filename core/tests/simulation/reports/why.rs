@@ -214,6 +214,10 @@ steps: [{run: docker service create -d --name web bad}]";
            1.100s  running on manager1
            3.100s  failed: task: non-zero exit (1): replaced by 1k0yn60v0efw57ynnfguemek9 after a delay of 5s; the restart condition is any
          after it  1k0yn60v0efw57ynnfguemek9
+
+        web was down for 5.6s because web.1 exited with code 1 at 3s.
+           5.1s  until the restart delay was over
+          500ms  until web.1 had started on manager1
     "#]].assert_eq(&why.to_string());
     let value = serde_json::to_value(&why).expect("plain data");
     assert_eq!(value["life"]["state"], "failed");

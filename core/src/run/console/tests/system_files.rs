@@ -162,30 +162,30 @@ docker swarm init > /dev/null; docker node inspect self -f '{{.Description.Engin
             [0s] worker1$ echo '{"labels": ["a=1"],}' > $F; reboot
             the engine of worker1 does not start: unable to configure the Docker daemon with file /etc/docker/daemon.json: trailing comma at line 1 column 20
             [1]
-            [0.004s] worker1$ docker ps
+            [0.002s] worker1$ docker ps
             Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?
             [1]
-            [0.005s] worker1$ echo '{"labels": ["a=1", "a=2"]}' > $F; systemctl start docker
+            [0.003s] worker1$ echo '{"labels": ["a=1", "a=2"]}' > $F; systemctl start docker
             the engine of worker1 does not start: unable to configure the Docker daemon with file /etc/docker/daemon.json: conflict labels for a=2 and a=1
             [1]
-            [0.007s] worker1$ echo '{"labels": ["a=1"], "live-restore": true, "bip": ""}' > $F; systemctl start docker
+            [0.005s] worker1$ echo '{"labels": ["a=1"], "live-restore": true, "bip": ""}' > $F; systemctl start docker
             the engine of worker1 starts without these settings of /etc/docker/daemon.json, which are not simulated: bip, live-restore
             [1]
-            [1.499s] worker1$ sleep 10; docker info -f '{{.Labels}}'; docker swarm leave
+            [1.497s] worker1$ sleep 10; docker info -f '{{.Labels}}'; docker swarm leave
             [a=1]
             Node left the swarm.
-            [11.5s] worker1$ systemctl restart docker
+            [11.498s] worker1$ systemctl restart docker
             the engine of worker1 starts without these settings of /etc/docker/daemon.json, which are not simulated: bip, live-restore
             [1]
-            [11.501s] worker1$ echo '{"labels": ["a"]}' > $F; systemctl restart docker
+            [11.499s] worker1$ echo '{"labels": ["a"]}' > $F; systemctl restart docker
             the engine of worker1 does not start: unable to configure the Docker daemon with file /etc/docker/daemon.json: bad attribute format: a
             [1]
-            [11.503s] worker1$ systemctl status docker
+            [11.501s] worker1$ systemctl status docker
             inactive
             [1]
-            [11.503s] worker1$ echo '{"labels": ["a=2"]}' > $F; systemctl restart docker; docker info -f '{{.Labels}}'
+            [11.501s] worker1$ echo '{"labels": ["a=2"]}' > $F; systemctl restart docker; docker info -f '{{.Labels}}'
             [a=2]
-            [11.506s] worker1$ docker swarm init > /dev/null; docker node inspect self -f '{{.Description.Engine.Labels}}'
+            [11.504s] worker1$ docker swarm init > /dev/null; docker node inspect self -f '{{.Description.Engine.Labels}}'
             map[a:2]
         "#]],
     );

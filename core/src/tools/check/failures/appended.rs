@@ -42,10 +42,11 @@ struct CaseRunCounts {
 
 impl CaseRunCounts {
     fn new(total: usize, search: &Search) -> Self {
+        // A reboot leaves few choices to direct, and only random runs meet its rare races.
         // A number of random runs that the user has asked for is shared among the other cases.
         let random = match search.random_run_count {
             Some(_) => 0,
-            None => total / 2,
+            None => total * 4 / 5,
         };
         Self {
             directed: total - random,

@@ -26,7 +26,9 @@ pub use conclusion::conclude_reviewed;
 pub use facts::ProjectFacts;
 pub use files::{ProjectFile, is_stack_candidate, is_stack_file};
 pub use page_report::CheckedInput;
-pub(crate) use page_report::{FindingView, ReportView, StackMistake};
+pub(crate) use page_report::FindingView;
+#[cfg(feature = "schema")]
+pub(crate) use page_report::{ReportView, StackMistake};
 pub use review::{ReportSubject, StackReview};
 
 use std::fmt::Write as _;

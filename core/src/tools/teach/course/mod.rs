@@ -36,7 +36,9 @@ pub use exercise::Exercise;
 pub use inventory::GoalSubject;
 pub use proof::{LANGUAGES, LessonReport};
 pub use view::LessonView;
-pub(crate) use view::{GoalView, Prediction};
+pub(crate) use view::GoalView;
+#[cfg(feature = "schema")]
+pub(crate) use view::Prediction;
 
 use crate::base::diagnostic::Diagnostics;
 use crate::run::console::Console;
