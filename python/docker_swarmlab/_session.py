@@ -33,7 +33,7 @@ class Session:
     def converge(self) -> None:
         """Advance until every service has all its tasks. Raises `NotConvergedError`.
 
-        It returns even if a property has broken meanwhile. `settle` judges those.
+        It also raises if a property in `always` has broken meanwhile. `settle` judges all.
         """
         self._core.converge()
 

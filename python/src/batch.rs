@@ -90,11 +90,10 @@ struct Wanted {
 }
 
 impl Wanted {
-    /// Returns the search that goes on with the file that begins with `first_record`.
-    fn into_search(self, first_record: &str) -> PyResult<Search> {
+    fn into_search(self, lab: &Lab) -> PyResult<Search> {
         let kinds = match self.kinds {
             Some(names) => fault_kinds(&names)?,
-            None => Kind::DEFAULT.to_vec(),
+            None => Search::default().kinds,
         };
         Ok(Search {
             kinds,
@@ -105,8 +104,7 @@ impl Wanted {
             seed_count: self.seeds.into(),
             only_expected: self.only_expected,
             random_run_count: self.random_runs,
-            // The program reboots nodes by default, and its files can be read here.
-            warns_of_reboots: CaseBatch::has_reboots(first_record),
+            keeps_lasting: lab.lasting.is_some(),
         })
     }
 }
@@ -126,9 +124,10 @@ struct WantedSequences {
 }
 
 impl WantedSequences {
-    fn into_search(self, budget: Budget) -> PyResult<SequenceSearch> {
+    fn into_search(self, lab: &Lab) -> PyResult<SequenceSearch> {
         let mut search = SequenceSearch::new(self.depth);
-        search.budget = budget;
+        search.budget = lab.budget;
+        search.keeps_lasting = lab.lasting.is_some();
         search.fault_count_max = self.faults;
         search.random_run_count = self.random_runs;
         search.kinds = fault_kinds(&self.kinds.unwrap_or_default())?;
@@ -213,7 +212,7 @@ impl Batch {
     #[staticmethod]
     fn check(py: Python<'_>, lab: Py<Lab>, search: Wanted, first_record: String) -> PyResult<Self> {
         let request = CheckRequest {
-            search: search.into_search(&first_record)?,
+            search: search.into_search(lab.get())?,
             first_record,
         };
 
@@ -228,7 +227,7 @@ impl Batch {
 
     #[staticmethod]
     fn sequences(py: Python<'_>, lab: Py<Lab>, wanted: WantedSequences) -> PyResult<Self> {
-        let search = wanted.into_search(lab.get().budget)?;
+        let search = wanted.into_search(lab.get())?;
         let batch = prepare_sequences(py, lab.get(), &lab.get().scenario, &search)?;
         Ok(Self {
             lab,

@@ -51,7 +51,7 @@ pub(crate) struct Lab {
     pub(crate) scenario: ParsedScenario,
     pub(crate) budget: Budget,
     drawn_labels: Vec<String>,
-    lasting: Option<Duration>,
+    pub(crate) lasting: Option<Duration>,
     run_count: Option<usize>,
     loader: Option<Loader>,
     mask: OnceLock<ValueMask>,

@@ -61,10 +61,6 @@ impl Search {
     }
 
     fn prepare(input: CheckedInput, options: SearchOptions) -> Result<Self, Diagnostics> {
-        let options = SearchOptions {
-            warns_of_reboots: true,
-            ..options
-        };
         let check = Check::prepare(
             input.scenario(),
             &RunOptions::default(),

@@ -61,12 +61,12 @@ pub(crate) struct Check {
     #[arg(default_value_if("depth", ArgPredicate::IsPresent, "0"), help_heading = SEARCH)]
     pub(crate) faults: u8,
     /// Kinds of failures to inject; default: crash, zone, partition, kill-engine, freeze, kill, and
-    /// reboot, which only warns unless it is named here
+    /// without --depth reboot
     #[arg(long, value_name = "KIND", value_delimiter = ',', value_parser = fault_kind(), help_heading = SEARCH)]
     pub(crate) kind: Vec<Kind>,
-    /// How long each failure lasts
-    #[arg(long, value_name = "TIME", default_value = "1m", value_parser = duration, help_heading = SEARCH)]
-    pub(crate) lasting: u64,
+    /// How long each failure lasts; default: 1m, or 2m more than the longest `tolerate`
+    #[arg(long, value_name = "TIME", value_parser = duration, help_heading = SEARCH)]
+    pub(crate) lasting: Option<u64>,
     /// Maximum number of points in time to inject each failure at. Default: 16
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..), help_heading = SEARCH)]
     pub(crate) moments: Option<u16>,

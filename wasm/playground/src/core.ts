@@ -5950,8 +5950,6 @@ export interface RatedFinding {
   message: Message;
   /** Whether a search has found this only by rebooting a node. */
   needs_reboot: boolean | null;
-  /** Whether the finding passes even with `--fail-on`. That keeps a gate green if only a reboot or `lint` has found it. */
-  only_warns: boolean | null;
   /** What helps, if that is known. */
   remedy: Message | null;
   /** How the finding relates to the user's stack files, and which change removes it. */

@@ -92,7 +92,11 @@ pub fn judge(real: &Recorded, objects: &[Value]) -> Verdict {
     let is_refused = plan.refusal.is_some();
     differences.extend(Difference::between("refused", &real.refused, &is_refused));
     if let Some(succeeds) = real.succeeds {
-        differences.extend(Difference::between("succeeds", &succeeds, &plan.succeeds()));
+        differences.extend(Difference::between(
+            "succeeds",
+            &succeeds,
+            &plan.would_run(),
+        ));
     }
     // Docker walks the services in random order, so what it did before an error is chance.
     if real.refused {

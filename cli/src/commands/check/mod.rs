@@ -168,7 +168,7 @@ fn writes_files(arguments: &args::Check) -> bool {
 fn failure_search(arguments: &args::Check, subject: &Subject) -> Search {
     let mut kinds = arguments.kind.clone();
     if arguments.kind.is_empty() {
-        kinds = Kind::DEFAULT.to_vec();
+        kinds = Search::default().kinds;
         let project = subject.project.as_ref();
         if project.is_some_and(StackProject::has_generated_labels) {
             // Nodes that share a generated label do not fail together.
@@ -184,13 +184,13 @@ fn failure_search(arguments: &args::Check, subject: &Subject) -> Search {
     Search {
         kinds,
         fault_count_max: arguments.faults.into(),
-        lasting_ns: arguments.lasting,
+        lasting_ns: arguments.lasting.unwrap_or(Search::default().lasting_ns),
         moment_count_max,
         run_count_max: arguments.runs.unwrap_or(FAILURE_RUN_COUNT) as usize,
         seed_count: arguments.seeds.into(),
         only_expected: arguments.only_expected,
         random_run_count: arguments.random_runs.map(|count| count as usize),
-        warns_of_reboots: arguments.kind.is_empty(),
+        keeps_lasting: arguments.lasting.is_some(),
     }
 }
 
@@ -202,7 +202,8 @@ fn sequence_search(arguments: &args::Check, subject: &Subject, depth: u8) -> Seq
     };
 
     let mut search = SequenceSearch::new(depth.into());
-    search.lasting_ns = arguments.lasting;
+    search.lasting_ns = arguments.lasting.unwrap_or(search.lasting_ns);
+    search.keeps_lasting = arguments.lasting.is_some();
     search.run_count_max = arguments.runs.unwrap_or(default_run_count) as usize;
     search.sample_count_max = arguments.runs.map(|it| it as usize);
     search.random_run_count = arguments.random_runs.map(|it| it as usize);

@@ -35,7 +35,7 @@ services:
     image: shop/web:${TAG:-2}
     env_file: web.env
     deploy: {replicas: 2, resources: {reservations: {memory: 5G}}}
-  db: {image: 'postgres:16', volumes: ['data:/data'], deploy: {replicas: 2}}
+  db: {image: 'postgres:16', volumes: ['data:/data'], deploy: {replicas: 2}}  # swarmlab: ignore exits, no-volume, local-volume
 volumes: {data: {}}
 ";
     let directory = directory(

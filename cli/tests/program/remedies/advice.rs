@@ -519,8 +519,8 @@ fn each_mistake_gets_its_fix_from_plan_and_from_check() {
         told.push(followed.join("\n"));
     }
     expect_test::expect![[r#"
-        plan/s/exits/s_a: volumes: ["/srv/a:/var/lib/postgresql"], environment: {POSTGRES_PASSWORD: "${POSTGRES_PASSWORD}"}
         plan/s/host-data/s_a: deploy: {placement: {constraints: ["node.labels.s_a_data==true"]}}
+        plan/s/exits/s_a: volumes: ["/srv/a:/var/lib/postgresql"], environment: {POSTGRES_PASSWORD: "${POSTGRES_PASSWORD}"}
 
         plan/s/ends-if-unhealthy/s_a: deploy: {restart_policy: {condition: any}}
 
@@ -632,7 +632,7 @@ services:
     expect_test::expect![[r#"
         Stack s: what breaks if something fails?
 
-          ! db and other can start without their data.
+          ✗ db and other can start without their data.
 
                  tasks  nothing fails  data when it is replaced
           db     1      up             may be left behind
@@ -659,8 +659,7 @@ services:
                   max_attempts: 0
               This part comes from a YAML anchor. Copy it into the service first.
               The fix assumes that web may start again and again, unlike a migration.
-          The fixes were tested together in a sample of 1 seed. Afterwards, the check passes, and this is
-            left:
+          The fixes were tested together in a sample of 1 seed. Afterwards, this is left:
               other can start without its data.
 
           Note: nothing is reserved, so the scheduler puts any number of tasks on a node.
@@ -668,6 +667,6 @@ services:
           Generated cluster: 3 managers and 2 workers on Docker 28.2.2, each with 4 CPUs and 8GiB.
           `--all` shows the whole report, with 1 routine assumption.
 
-        ! The check passes. It played a sample of 1 seed. No failure was tried.
+        ✗ The check fails. It played a sample of 1 seed. No failure was tried.
     "#]].assert_eq(&out);
 }

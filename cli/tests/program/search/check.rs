@@ -36,7 +36,7 @@ fn everything_goes_wrong_once() {
                   1.1s until web.1 had started on worker1
                   In other runs, it breaks if worker1 is cut off (at worst: serving 0 (1 running but not
                     available) for 1m0s).
-                  In other runs, it breaks if the process of web.1 ends (at worst: serving 0 for 5.6s).
+                  In other runs, it breaks if worker1 reboots (at worst: serving 0 for 7s).
 
               ✗ web can be down until a failed node is back.
               ! The managers can lose their quorum, and then no task is replaced.
@@ -63,7 +63,7 @@ fn everything_goes_wrong_once() {
 
             ✗ The check fails. Its 315 runs cover every placement, with the earliest and latest timings. Each
               run had one failure (crash, partition, kill-engine, freeze, kill), repaired after 1m0s. A sample
-              of 23 further runs had a reboot. A node that reboots is back at once. The times are the longest in
+              of 35 further runs had a reboot. A node that reboots is back at once. The times are the longest in
               these runs.
         "#]],
     );

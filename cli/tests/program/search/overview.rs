@@ -49,14 +49,14 @@ fn the_report_says_what_becomes_of_each_service_and_what_to_do() {
         Stack shop: what breaks if something fails?
 
           ✗ db can start without its data.
-          ! mailer can stay down for good after a reboot.
+          ✗ mailer can stay down for good after a reboot.
           ✗ queue can be down until a failed node is back.
-          ✗ db and mailer can be down for 50s, and then recover.
+          ✗ db can be down for 22s, and then recovers.
           ✓ The managers keep their quorum if one of them fails.
 
                          a node loses       a node is cut off,      its process  a node         data when it
                   tasks  power              or hangs                is killed    reboots        is replaced
-          queue   1      down until repair  down until repair,      down 6s      down 7s        may be lost
+          queue   1      down until repair  down until repair,      down 6s      down 33s       may be lost
                                             runs twice
           db      1      down 22s           down 22s, runs twice    down 6s      down 10s       left behind
           mailer  1      down 49s           down 50s, runs twice    down 6s      may stay down  unknown
@@ -82,7 +82,7 @@ fn the_report_says_what_becomes_of_each_service_and_what_to_do() {
                 old one stops.
           2. If mailer keeps nothing in memory or on disk, restart mailer whenever it ends.
               If worker2 reboots, mailer has 0 of 1 tasks running; mailer.1 is not replaced, because the
-                restart condition is on-failure.
+                restart condition is on-failure. That happened with 3 of 20 seeds.
               In a stack file, that is `deploy: {restart_policy: {condition: any}}`.
               Cost: mailer may lose what it keeps. If it keeps nothing, state `keeps-nothing` for it under
                 `workloads`.
@@ -248,7 +248,7 @@ fn a_mistake_of_lint_is_in_the_answer_and_is_no_trade_off() {
 
     let report = report("start-first");
     assert!(
-        report.contains("! Two tasks of db can write to the same data"),
+        report.contains("✗ Two tasks of db can write to the same data"),
         "{report}"
     );
     assert!(!report.contains("--write-accepted"), "{report}");

@@ -19,7 +19,6 @@ fn check(stack: &str) -> Findings {
     let input = CheckedInput::of_stack("s", &files).expect("docker takes the stack");
     let search = input.narrowed(Search {
         run_count_max: 60,
-        warns_of_reboots: true,
         ..Search::default()
     });
     let check = Check::prepare(input.scenario(), &RunOptions::default(), &search).expect("a check");

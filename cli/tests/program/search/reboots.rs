@@ -1,4 +1,4 @@
-//! The reboots of `check`, which only warn unless `--kind` names them.
+//! The reboots of `check`.
 
 use serde_json::Value;
 
@@ -38,7 +38,7 @@ fn a_reboot_ends_a_server_that_restarts_only_on_failure() {
 
     let report = stack(SINGLE).words("check s.yml --runs 60");
     assert!(
-        report.contains("! web can stay down for good after a reboot."),
+        report.contains("✗ web can stay down for good after a reboot."),
         "{report}"
     );
     assert!(report.contains("condition: \"any\""), "{report}");
@@ -46,7 +46,7 @@ fn a_reboot_ends_a_server_that_restarts_only_on_failure() {
 }
 
 #[test]
-fn a_reboot_fails_no_gate_unless_it_is_named() {
+fn a_reboot_fails_a_check_whether_or_not_it_is_named() {
     let project = stack(SINGLE);
     let fails = |options: &str| {
         let findings = findings(&project, options);
@@ -55,7 +55,7 @@ fn a_reboot_fails_no_gate_unless_it_is_named() {
             .find(|it| it["id"] == "check/recovers/s_web");
         finding.expect("a finding")["fails"] == true
     };
-    assert!(!fails("") && !fails(" --fail-on low"));
+    assert!(fails("") && fails(" --fail-on low"));
     assert!(fails(" --kind reboot") && fails(" --kind crash,reboot --fail-on critical"));
 }
 
@@ -63,15 +63,11 @@ fn a_reboot_fails_no_gate_unless_it_is_named() {
 fn the_reboots_leave_the_other_findings_and_records_as_they_are() {
     for services in [SINGLE, ON_FAILURE] {
         let project = stack(services);
-        let rating =
-            |it: &Value| [&it["id"], &it["severity"], &it["fails"], &it["text"]].map(Value::clone);
-        let without = findings(&project, FAULTS);
-        let mut with = findings(&project, "");
-        with.retain(|it| it["needs_reboot"].is_null());
-        assert!(
-            with.iter().map(rating).eq(without.iter().map(rating)),
-            "{with:?}"
-        );
+        let rating = |it: &Value| [&it["id"], &it["fails"]].map(Value::clone);
+        let with: Vec<_> = findings(&project, "").iter().map(rating).collect();
+        for finding in findings(&project, FAULTS) {
+            assert!(with.contains(&rating(&finding)), "{finding}");
+        }
 
         let without = records(&project.run(&format!("{RECORDED}{FAULTS}")).0);
         let mut with = records(&project.run(RECORDED).0);
@@ -87,13 +83,13 @@ fn the_reboots_leave_the_other_findings_and_records_as_they_are() {
 }
 
 #[test]
-fn a_record_and_its_shard_fail_only_if_the_reboot_is_named() {
+fn the_record_and_the_shard_of_a_reboot_fail() {
     let project = stack(ON_FAILURE);
-    for (options, key, code) in [("", "warned", 0), (" --kind reboot", "broken", 1)] {
+    for options in ["", " --kind reboot"] {
         let (text, exit_code) = project.run(&format!("{RECORDED} --shard 1/1{options}"));
-        let has_violation = |record: &Value| is_reboot(record) && record[key][0].is_object();
+        let has_violation = |record: &Value| is_reboot(record) && record["broken"][0].is_object();
         assert!(records(&text).iter().any(has_violation), "{text}");
-        assert_eq!(exit_code, Some(code), "{text}");
+        assert_eq!(exit_code, Some(1), "{text}");
     }
 }
 

@@ -220,7 +220,6 @@ ignore: [outage, open-port]
     expect![[r#"
         No mistakes in 2 stacks.
         swarmlab: warning: .swarmlab.yaml: `workers` has no value, so the swarm has no workers; write a number or a list
-        swarmlab: warning: .swarmlab.yaml: `ignore` has no effect on outage, because only `lint` reads that key and never reports this kind; other commands take `--accepted`
         swarmlab: warning: .swarmlab.yaml: `exclude` has no effect on ./a/web.yml, because the stack a lists it
         swarmlab: warning: .swarmlab.yaml: `exclude` has no effect on gone, because there is no such file or folder
         swarmlab: warning: .swarmlab.yaml: these variables have no effect, because no deployed stack file uses them: B_TGA

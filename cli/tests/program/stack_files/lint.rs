@@ -215,7 +215,7 @@ fn nodes_and_fail_on_work_as_elsewhere() {
     assert_eq!(mistakes(&project, "lint --nodes 1+0"), "update-stuck proxy");
     assert_eq!(
         mistakes(&project, "lint --fail-on high"),
-        "update-stuck proxy"
+        "local-volume cache, update-stuck proxy"
     );
     assert_eq!(project.run("lint --fail-on critical").1, Some(0));
     assert!(mistakes(&project, "lint --fail-on low").contains("update-gap result"));
@@ -247,11 +247,12 @@ fn a_refusal_has_its_line_and_an_unset_variable_is_named() {
           Hint: did you mean `data`?
         b.yml:4: refused: docker refuses the stack: open site.conf: no such file or directory.
           Hint: create the file. If your deployment writes it, add `# swarmlab: ignore refused` to this line.
-        c.yml:3: warning: not-checked: the stack was not checked, because its simulated deployment failed: service web: Unknown mode: ${MODE}. That may only be because MODE is not set.
+        c.yml:2: loop: web has 0 of 1 tasks running; its tasks are rejected again and again; a task failed with "invalid CapAdd: unknown capability: "CAP_UNSET-CAP"".
         d.yml:2: warning: short: web has no task, because no active node meets its constraints (node.role==${ROLE}). That may only be because ROLE is not set.
           Hint: compare the constraints with the output of `docker node inspect $(docker node ls -q)`.
 
-        2 services have one replica each, so they are down while their node is.
+        3 services have one replica each, so they are down while their node is.
+        Assumed: the swarm has three managers and several workers → `--nodes 1+2` for one manager, `--nodes 1+0` for one node
         Assumed: these unset variables have ordinary values when you deploy: CAP, MODE, ROLE → export them
         The following was guessed. If it is wrong, correct it in a file .swarmlab.yaml:
           nodes: {managers: 3, workers: 2}
@@ -260,7 +261,7 @@ fn a_refusal_has_its_line_and_an_unset_variable_is_named() {
             b: ["b.yml"]
             c: ["c.yml"]
             d: ["d.yml"]
-        2 mistakes and 2 warnings in 4 stacks, of which 1 could not be checked. `swarmlab diagnostic KIND` explains a finding.
+        3 mistakes and 1 warning in 4 stacks. `swarmlab diagnostic KIND` explains a finding.
     "#]].assert_eq(&project.run("lint").0);
 }
 

@@ -1,6 +1,7 @@
 //! Stack files and folders as input, `swarmlab lint`, and gates for CI.
 
 mod accepted;
+mod defects;
 mod facts;
 mod folders;
 mod gating;

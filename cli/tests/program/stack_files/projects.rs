@@ -413,13 +413,14 @@ fn the_last_line_is_no_plain_success_with_a_known_fault() {
         "plan web=new.yml old.yaml",
     ];
     expect![[r#"
-        ! db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set; everything else
-          would run, after 1.3s.
-        ! 3 managers without workers are enough. But db runs postgres, which exits at its first start unless
+        ✗ db can lose its data; db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is
+          set; everything else would run, after 1.3s.
+        ✗ 3 managers without workers are enough. But db runs postgres, which exits at its first start unless
           POSTGRES_PASSWORD is set.
-        ! db is a database, and two of its tasks can write to data at once; everything would run, after
-          1.3s.
-        ! the databases db and other can both write to data; everything would run, after 1.3s.
+        ✗ db can lose its data; db is a database, and two of its tasks can write to data at once; everything
+          would run, after 1.3s.
+        ✗ db, other can lose their data; the databases db and other can both write to data; everything would
+          run, after 1.3s.
         ✗ web waits for its first health check.
         ! 33 of 151 requests fail; everything would run, after 9.1s; web is down for 2.4s.
     "#]].assert_eq(&lines.map(|it| project.answer(it)).concat());

@@ -140,7 +140,7 @@ steps: [run: docker stack deploy -d -c shop.yml shop]
         plan shop.yml --detailed-exitcode --against c.yaml --save two.yaml: 2 ✓ Everything would run, after 9.1s; web is down for 2.6s.
         plan shop.yml --detailed-exitcode --against two.yaml: 0 ✓ Everything runs and stays as it is.
         plan shop.yml --detailed-exitcode --against two.yaml: 2 ✓ Everything would run, after 9.1s; web is down for 2.6s.
-        plan shop.yml --detailed-exitcode --against c.yaml: 2 ! web starts without its data; everything would run, after 9.1s; web is down for 2.6s.
+        plan shop.yml --detailed-exitcode --against c.yaml: 1 ✗ web starts without its data; everything would run, after 9.1s; web is down for 2.6s.
         plan shop.yml --detailed-exitcode --against c.yaml: 2 ✓ Everything would run, after 9.1s; web is down for 2.6s.
         size blog.yml --lose nothing --against c.yaml: 0 ✓ The cluster is just large enough with its 1 worker.
         size blog.yml --lose nothing --against c.yaml: 1 ✗ The cluster is too small: it needs 2 workers, and has 1.

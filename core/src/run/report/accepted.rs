@@ -46,6 +46,8 @@ struct AcceptedEntry {
     id: String,
     /// The kind of the finding. It is only needed if the kind cannot be derived from `id`.
     kind: Option<FindingKind>,
+    /// The mistake that the entry accepts. Without it, the entry covers what a failure causes.
+    cause: Option<AcceptedCause>,
     /// The highest severity that the entry accepts. `None` accepts any severity.
     severity: Option<FindingSeverity>,
     reason: AcceptedReason,
@@ -53,6 +55,25 @@ struct AcceptedEntry {
     ticket: Option<EntryNote>,
     /// The last day on which the entry is valid.
     expires: Option<CalendarDay>,
+}
+
+/// A mistake in a spec that gives a volume two writers, as a failure can too.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+enum AcceptedCause {
+    StartFirst,
+}
+
+impl AcceptedCause {
+    fn of(finding: &RatedFinding) -> Option<Self> {
+        finding.is_start_first_mistake().then_some(Self::StartFirst)
+    }
+
+    const fn as_str(self) -> &'static str {
+        match self {
+            Self::StartFirst => "start-first",
+        }
+    }
 }
 
 /// The owner or ticket of an entry. The text is trimmed, because a YAML block scalar ends with a
@@ -113,18 +134,24 @@ impl AcceptedEntry {
         id_prefix: &str,
         finding: &RatedFinding,
     ) -> Option<FindingSeverity> {
+        // An accepted trade-off must not cover a later mistake.
+        if AcceptedCause::of(finding).is_some_and(|cause| self.cause != Some(cause)) {
+            return None;
+        }
+
         let has_same_id = id == finding.id;
+        let severity = finding.raised_from.unwrap_or(finding.severity);
 
         // An entry that was written for version 0.2 keeps working with the severity it had there.
         if let Some((former_word, former_severity)) = finding.former {
             let parts = id.strip_prefix(id_prefix).and_then(|it| it.split_once('/'));
             let has_former_id = parts == Some((former_word, finding.subject.name.as_str()));
             if has_same_id || has_former_id {
-                return Some(former_severity.min(finding.severity));
+                return Some(former_severity.min(severity));
             }
         }
 
-        (has_same_id || id_matches(id, self.kind, finding)).then_some(finding.severity)
+        (has_same_id || id_matches(id, self.kind, finding)).then_some(severity)
     }
 }
 
@@ -272,6 +299,9 @@ impl AcceptedFindings {
         let mut item = vec![("id", quoted(&id))];
         if !id_matches(&finding.id, None, finding) {
             item.push(("kind", finding.kind.as_str().to_owned()));
+        }
+        if let Some(cause) = AcceptedCause::of(finding) {
+            item.push(("cause", cause.as_str().to_owned()));
         }
         item.push(("severity", finding.severity.to_string()));
         item.push(("reason", quoted(reason)));

@@ -11,6 +11,7 @@ use serde::{Serialize, Serializer};
 use super::finding::{FindingKind, RatedFinding, SwarmFinding};
 use super::outcome::Expected;
 use super::stalls;
+use super::verdict::failing::FindingGround;
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::ServiceId;
 use crate::base::mask::ValueMask;
@@ -153,7 +154,7 @@ impl Problem {
             expected.judgement.observed.clone(),
         );
         let finding = SwarmFinding::new(FindingKind::Expected, &expected.claim, seen);
-        Some(RatedFinding::from(finding).failing(true))
+        Some(RatedFinding::from(finding).on_ground(FindingGround::Question))
     }
 
     /// The remedy, if one is known.

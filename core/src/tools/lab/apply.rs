@@ -8,6 +8,7 @@ use super::{
 use crate::base::time::SimTime;
 use crate::run::report::problems;
 use crate::run::report::verdict::never_placed;
+use crate::run::scenario::Expectation;
 use crate::run::scenario::{Action, When};
 use crate::run::simulation::{End, ExpectationOutcome, FailedLine, RunLimit, Simulation};
 use crate::tools::advice::rehearse::{ConvergenceRule, PATIENCE_NS, SwarmOperator, live_nodes};
@@ -244,24 +245,7 @@ impl Session {
         end.finish();
         self.uncounted.extend(end.uncounted_tasks());
 
-        let mut violations = Vec::new();
-        let mut services_to_show: Vec<&str> = Vec::new();
-        for (expectation, judgement) in self
-            .initial_scenario()
-            .expectations
-            .iter()
-            .zip(end.judgements())
-        {
-            if judgement.outcome == ExpectationOutcome::Fails {
-                let at = judgement.at.unwrap_or_default();
-                let claim = &expectation.claim;
-                violations.push(format!(
-                    "at {at}: expected {claim}; seen {}",
-                    judgement.seen
-                ));
-                services_to_show.extend(claim.main_services(&end.swarm().kernel.store));
-            }
-        }
+        let (mut violations, services_to_show) = self.broken_expectations(&end, &|_| true);
         violations.extend(self.console.invariants().report_violations());
         violations.extend(problems::of_containers(&end).iter().map(Problem::to_string));
 
@@ -269,5 +253,40 @@ impl Session {
             return Ok(());
         }
         Err(self.violation(&violations, &services_to_show))
+    }
+
+    /// Fails if an expectation with `always` has broken so far.
+    pub(super) fn check_lasting_properties(&self) -> Result<(), Error> {
+        let is_lasting = |it: &Expectation| matches!(it.when, When::Always { .. });
+        let (violations, services_to_show) =
+            self.broken_expectations(self.simulation(), &is_lasting);
+        if violations.is_empty() {
+            return Ok(());
+        }
+        Err(self.violation(&violations, &services_to_show))
+    }
+
+    /// Returns a line for each selected expectation that `run` has broken, and their services.
+    fn broken_expectations<'s>(
+        &'s self,
+        run: &'s Simulation,
+        is_selected: &dyn Fn(&Expectation) -> bool,
+    ) -> (Vec<String>, Vec<&'s str>) {
+        let expectations = &self.initial_scenario().expectations;
+
+        let mut violations = Vec::new();
+        let mut services = Vec::new();
+        for (expectation, judgement) in expectations.iter().zip(run.judgements()) {
+            if judgement.outcome == ExpectationOutcome::Fails && is_selected(expectation) {
+                let at = judgement.at.unwrap_or_default();
+                let claim = &expectation.claim;
+                violations.push(format!(
+                    "at {at}: expected {claim}; seen {}",
+                    judgement.seen
+                ));
+                services.extend(claim.main_services(&run.swarm().kernel.store));
+            }
+        }
+        (violations, services)
     }
 }

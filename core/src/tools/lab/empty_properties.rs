@@ -1,11 +1,9 @@
 //! Finds the properties that would hold only because their services can run nowhere.
 
 use super::{Lab, OperationKind, Session};
-use crate::base::collections::{BTreeMap, FlatSet};
+use crate::base::collections::BTreeMap;
 use crate::run::report::verdict::never_placed;
-use crate::run::scenario::{Claim, Count, TaskTotals};
-use crate::state::model::{Service, ServiceMode};
-use crate::state::store::Store;
+use crate::state::model::Service;
 use crate::tools::check::requirements::requirement::is_lasting;
 
 impl Lab {
@@ -39,18 +37,16 @@ fn empty_properties(session: &Session) -> BTreeMap<String, String> {
     let store = &run.swarm().kernel.store;
     let expectations = &session.initial_scenario().expectations;
 
-    let mut stranded = stranded_services(session);
-    for expectation in expectations.iter().filter(|it| expects_absence(&it.claim)) {
-        for service in counted_services(&expectation.claim, store) {
-            stranded.remove(service.name());
-        }
-    }
+    let is_stranded = |service: &&Service| {
+        never_placed::is_stranded(run, service)
+            && !never_placed::is_meant_to_wait(run, service, expectations)
+    };
 
     let mut empty = BTreeMap::new();
     for expectation in expectations.iter().filter(|it| is_lasting(it)) {
-        let services = counted_services(&expectation.claim, store);
+        let services = never_placed::counted_services(&expectation.claim, store);
         if let Some(first) = services.first()
-            && services.iter().all(|it| stranded.contains(it.name()))
+            && services.iter().all(is_stranded)
         {
             let name = first.name();
             let claim = &expectation.claim;
@@ -63,59 +59,4 @@ fn empty_properties(session: &Session) -> BTreeMap<String, String> {
         }
     }
     empty
-}
-
-/// Returns the services that want tasks and have never had one on a node, whatever the ties.
-fn stranded_services(session: &Session) -> FlatSet<String> {
-    let run = session.simulation();
-    let store = &run.swarm().kernel.store;
-    // With other ties, the tasks of other services might have left room on an eligible node.
-    let has_rivals = store
-        .services()
-        .any(|it| never_placed::was_placed(run, it.name()));
-    let wants_tasks = |name: &str| {
-        let service = store.service_by_name(name);
-        service.is_some_and(|it| it.spec.mode != ServiceMode::Replicated { replicas: 0 })
-    };
-
-    session
-        .placement()
-        .into_iter()
-        .filter(|service| service.eligible_nodes.is_empty() || !has_rivals)
-        .map(|service| service.name)
-        .filter(|name| wants_tasks(name) && !never_placed::was_placed(run, name))
-        .collect()
-}
-
-/// Returns the services whose tasks a claim counts.
-pub(super) fn counted_services<'s>(claim: &Claim, store: &'s Store) -> Vec<&'s Service> {
-    match claim.strict() {
-        Claim::Placement(claim) => claim.selected_services(store),
-        Claim::Service(claim) if claim.counts_tasks() => {
-            let service = store.service_by_name(&claim.service);
-            service.into_iter().map(|it| &**it).collect()
-        }
-        _ => Vec::new(),
-    }
-}
-
-/// Whether a claim asks for no task at all, or also counts those without a node.
-pub(super) fn expects_absence(claim: &Claim) -> bool {
-    let is_zero = |count: Option<Count>| count.is_some_and(|it| it.holds(0) && !it.holds(1));
-    let in_totals = |totals: &TaskTotals| {
-        totals.pending.is_some()
-            || totals.desired.is_some()
-            || is_zero(totals.running)
-            || is_zero(totals.serving)
-    };
-
-    match claim.strict() {
-        Claim::Service(claim) => in_totals(&claim.totals()),
-        Claim::Placement(claim) => {
-            claim.total.as_deref().is_some_and(in_totals)
-                || is_zero(claim.serving)
-                || is_zero(claim.distinct)
-        }
-        _ => false,
-    }
 }

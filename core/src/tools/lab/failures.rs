@@ -5,12 +5,8 @@ use std::time::Duration;
 
 use super::session::nanoseconds;
 use super::{Error, Lab, Operation};
-use crate::base::time::{DAY, MINUTE, SECOND};
-
-/// How long a node is away, unless a lab or a search says otherwise.
-pub(super) const LASTING_NS: u64 = MINUTE;
-/// With longer failures, a counterexample could have times that no scenario file can state.
-pub(super) const LASTING_MAX_NS: u64 = 30 * DAY;
+use crate::base::time::SECOND;
+use crate::tools::check::requirements::tolerance::{LASTING_MAX_NS, LASTING_NS};
 
 impl Lab {
     /// Restricts [`assert_holds`](Self::assert_holds), [`search`](Self::search) and the proptest
@@ -36,8 +32,8 @@ impl Lab {
         self.edited(|scenario| scenario.operations.add_exceptions(operations))
     }
 
-    /// Sets how long a node is drained, down or cut off, from a second to 30 days. Without it, that is a
-    /// minute, and [`assert_holds`](Self::assert_holds) also tries failures that outlast every
+    /// Sets how long a node is drained, down or cut off, from a second to 30 days. Without it,
+    /// that is a minute for [`play`](Self::play), and searches outlast every
     /// [tolerance](super::Property::tolerate).
     ///
     /// [`check`](Self::check) and [`search`](Self::search) take it in place of their default.

@@ -1,6 +1,5 @@
 //! The one call of a property test. It plays a few searches for sequences, the most promising first.
 
-use super::failures::{LASTING_MAX_NS, LASTING_NS};
 use super::pass::PassTally;
 use super::{
     Error, Lab, Operation, OperationKind, ParsedScenario, PropertyPass, SequenceSearch, untested,
@@ -16,7 +15,7 @@ use crate::tools::check::operations::batch::SequenceBatch;
 use crate::tools::check::operations::play::SequenceResult;
 use crate::tools::check::operations::space::SearchSpace;
 use crate::tools::check::requirements::requirement::Requirement;
-use crate::tools::check::requirements::tolerance::outlasting_ns;
+use crate::tools::check::requirements::tolerance::{self, LASTING_NS};
 
 /// The default of [`Lab::runs`].
 pub(super) const RUN_COUNT: usize = 800;
@@ -172,10 +171,12 @@ impl Lab {
         if let Some(lasting_ns) = self.lasting_ns {
             return vec![lasting_ns];
         }
-        match scenario.expectations.iter().filter_map(outlasting_ns).max() {
-            Some(long_ns) => vec![LASTING_NS, long_ns.min(LASTING_MAX_NS)],
-            None => vec![LASTING_NS],
-        }
+        let mut durations_ns = vec![
+            LASTING_NS,
+            tolerance::lasting_ns(scenario, LASTING_NS, false),
+        ];
+        durations_ns.dedup();
+        durations_ns
     }
 
     fn space(
@@ -186,6 +187,7 @@ impl Lab {
     ) -> Result<SearchSpace, Error> {
         let short = SequenceSearch {
             lasting_ns,
+            keeps_lasting: true,
             run_count_max: self.run_count * COVER_FACTOR,
             sample_count_max: Some(self.run_count),
             property_reach: Some(PropertyReach::Focus),

@@ -381,6 +381,7 @@ impl Lab {
         let scenario = self.scenario()?;
         let search = Search {
             lasting_ns: self.lasting_for_search_ns(search.lasting_ns),
+            keeps_lasting: search.keeps_lasting || self.lasting_ns.is_some(),
             ..search.clone()
         };
         let check = Check::prepare(&scenario, &self.budget.into(), &search)?;

@@ -102,6 +102,7 @@ impl Lab {
     pub fn search(&self, search: &SequenceSearch) -> Result<SequenceFindings, Error> {
         let search = SequenceSearch {
             lasting_ns: self.lasting_for_search_ns(search.lasting_ns),
+            keeps_lasting: search.keeps_lasting || self.lasting_ns.is_some(),
             ..search.clone()
         };
         let (batch, results) = SequenceBatch::search(&self.scenario()?, &search)?;

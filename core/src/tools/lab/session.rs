@@ -3,7 +3,6 @@
 use std::fmt;
 use std::time::Duration;
 
-use super::failures::LASTING_NS;
 use super::updates::UnfinishedUpdate;
 use super::view::{ClusterSnapshot, NodeSnapshot, find_service, label_names};
 use super::{Error, Fault, Lab, Problem, ReadFile};
@@ -22,6 +21,7 @@ use crate::run::view::picture;
 use crate::state::model::{SlotKey, TaskState};
 use crate::tools::check::conclusion::counterexample::StoryStep;
 use crate::tools::check::operations::left_out::OmittedOperation;
+use crate::tools::check::requirements::tolerance::LASTING_NS;
 
 /// A simulated cluster at a point in time.
 ///
@@ -148,8 +148,8 @@ impl Session {
     /// run, no update is left to do, and a job has completed. The error lists the services that do
     /// not get there.
     ///
-    /// This method returns `Ok` even if a property has broken meanwhile. [`settle`](Self::settle)
-    /// judges the properties.
+    /// It also fails if a property in `always` has broken meanwhile. [`settle`](Self::settle) judges
+    /// the other properties too.
     pub fn converge(&mut self) -> Result<(), Error> {
         // First run the steps that are due now, as at the start, because they may create the
         // services to wait for.
@@ -167,6 +167,7 @@ impl Session {
             }
         }
 
+        self.check_lasting_properties()?;
         if has_converged && problems::of_containers(self.simulation()).is_empty() {
             return Ok(());
         }

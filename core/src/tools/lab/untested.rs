@@ -1,9 +1,9 @@
 //! Refuses a property test that would pass without checking anything.
 
-use super::empty_properties::{counted_services, expects_absence};
 use super::view::find_service;
 use super::{Error, Session};
 use crate::run::report::verdict::never_placed;
+use crate::run::report::verdict::never_placed::{counted_services, expects_absence};
 use crate::run::scenario::{Claim, Expectation, Operation};
 use crate::tools::check::operations::left_out;
 use crate::tools::check::operations::space::SearchSpace;

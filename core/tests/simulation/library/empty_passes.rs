@@ -55,18 +55,20 @@ fn each_verdict_names_a_service_that_never_had_a_node() -> Result<(), Error> {
         let verdict = lab.play(&[])?.verdict();
         let reason = never_placed(&verdict);
         assert!(verdict.passes);
+        // A search is not decided for a service that should run.
+        let wants_tasks = !reason.ends_with("has 0 replicas");
 
         let failures = lab.check(&Search {
             only_expected: true,
             ..Search::default()
         })?;
-        assert!(failures.hold());
+        assert_eq!(failures.hold(), !wants_tasks);
         assert_eq!(never_placed(&failures.verdict), reason);
 
         let mut search = SequenceSearch::new(1);
         search.only_expected = true;
         let sequences = lab.search(&search)?;
-        assert!(sequences.hold());
+        assert_eq!(sequences.hold(), !wants_tasks);
         assert_eq!(never_placed(&sequences.verdict), reason);
         assert!(
             sequences.to_string().contains("need no task on a node"),

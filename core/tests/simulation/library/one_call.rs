@@ -125,11 +125,24 @@ fn sessions_and_searches_take_the_lasting_of_the_lab() {
     let outage = [Operation::outage("w1")];
     let search = SequenceSearch::new(1).only_expected();
     assert!(lab.play(&outage).is_ok());
+    assert!(!lab.search(&search).unwrap().hold());
+
+    let lab = lab.lasting(Duration::from_mins(1));
     assert!(lab.search(&search).unwrap().hold());
 
     let lab = lab.lasting(Duration::from_mins(5));
     assert!(matches!(lab.play(&outage), Err(Error::Violated(_))));
     assert!(!lab.search(&search).unwrap().hold());
+}
+
+#[test]
+fn converge_fails_after_a_lasting_property_has_broken() {
+    let lab = sound_shop().always(Property::serving("app_web", 2..));
+    let mut session = lab.play(&[]).unwrap();
+    session.converge().unwrap();
+
+    session.docker("docker service scale -d app_web=1").unwrap();
+    assert!(matches!(session.converge(), Err(Error::Violated(_))));
 }
 
 #[test]

@@ -34,7 +34,7 @@ fn stack(networks: &str, labels: &str) -> String {
         traefik.http.routers.web.rule: Host(`shop.example.com`)
         traefik.http.services.web.loadbalancer.server.port: 80
         {labels}
-  db: {{image: postgres, networks: [back]}}
+  db: {{image: redis, networks: [back]}}
 networks: {{public: {{}}, back: {{}}}}
 "
     )
@@ -98,9 +98,10 @@ calls: {{shop_web: ['db:5432']}}
 {CLIENT}"
     );
     expect![[r#"
-        people: 261 of 600 ok; 339 with an HTTP error
-          339 failed in a proxy or in a service that was called
+        people: 0 of 600 ok; 600 with an HTTP error
+          600 failed in a proxy or in a service that was called
           shop.example.com: 502 for 34s, because db had no serving task
+          shop.example.com: 502 for 27s, because of the calls to db, 261 came to a port on which the process does not listen
     "#]]
     .assert_eq(&requests(&shop("", &rest)));
 }
@@ -352,49 +353,34 @@ fn a_plan_compares_the_routes() {
     }
     expect![[r#"
         passes: team: sales
-          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         passes: traefik.enable: 'false'
           shop.example.com is unreachable, because port 80 no longer leads to shop_web
-          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: traefik.http.routers.web.entrypoints: http
           shop.example.com is unreachable, because the router web needs the entry point http, which Traefik lacks
-          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: traefik.http.routers.web.middlewares: auth
           shop.example.com is unreachable, because the router web needs the middleware auth, which Traefik lacks
-          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: traefik.http.routers.web.entrypoint: web
           shop.example.com is unreachable, because Traefik skips shop_web because of the unknown label traefik.http.routers.web.entrypoint
-          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         passes: traefik.http.services.web.loadbalancer.server.scheme: h2c
-          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
           ? shop_traefik (the label traefik.http.services.web.loadbalancer.server.scheme of shop_web)
         passes: store.example.com
           shop.example.com is unreachable, because port 80 no longer leads to shop_web
-          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         passes: HostRegexp(`shop`)
-          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
           ? shop_traefik (the rule HostRegexp(`shop`) of shop_web)
         fails:     labels:
           shop.example.com is unreachable, because the labels of shop_web are on its containers, and Traefik reads those under `deploy`
-          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         passes: address=:81
           shop.example.com is unreachable, because port 80 no longer leads to shop_web
-          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         passes: '81:80'
           shop.example.com is unreachable, because port 80 no longer leads to shop_web
-          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: role==worker
           shop.example.com is unreachable, because Traefik finds no routes through the socket of worker2, which is not a manager
-          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: swarm.exposedbydefault=false,
           shop.example.com is unreachable, because no Traefik reads the labels of shop_web; see `traefik.enable`, and the provider with its constraints
-          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: v2.11
           shop_traefik has 0 of 1 tasks running; its tasks keep exiting and restarting; a task failed with "task: non-zero exit (1)"; Traefik 2 has no option providers.swarm.network
           shop_traefik has a problem: a task failed with "task: non-zero exit (1)"; Traefik 2 has no option providers.swarm.network; its update is paused, though no old task is left
-          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
-        fails: a, deploy: {labels: [traefik.http.routers.web.priority=1, traefik.http.services.a.loadbalancer.server.port=1]},
-          shop.example.com is unreachable, because shop_web and shop_db define the router web differently
+        passes: a, deploy: {labels: [traefik.http.routers.web.priority=1, traefik.http.services.a.loadbalancer.server.port=1]},
     "#]].assert_eq(&told);
 }
 
@@ -526,11 +512,6 @@ fn a_check_sends_clients_to_the_routes() {
         Not known:
           ! only a sample of placements and timings was tested, so raise `--runs` to test more
           ! failures were tested only at some moments. Raise `--moments` to test more
-
-        Assumed:
-          these likely mistakes are not played: shop_db runs postgres, which exits at its first start unless
-            POSTGRES_PASSWORD is set
-              → correct them, or see their effect with `well_known_images: true`
 
         It played 400 runs, a sample of placements and timings. Each run had one failure (stop-engine,
         block-data, block-gossip, unhealthy), repaired after 1m0s. The times are the longest in these runs.

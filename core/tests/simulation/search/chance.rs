@@ -178,19 +178,19 @@ fn the_verdict_says_what_was_tried() {
         ✓ No requirement broke in 14 directed runs (every placement, earliest and latest timings) and 220
         random runs
         Its 87 runs cover every placement, with the earliest and latest timings. Each run had one failure
-        (crash), repaired after 1m0s.
+        (crash), repaired after 2m25s.
         ✓ The check passes.
         ! No requirement broke in 6 directed runs (a sample of placements and timings) and 2 random runs
         It played 8 runs, a sample of placements and timings. Each run had one failure (crash), repaired
-        after 1m0s.
+        after 2m25s.
         ! The check passes.
         ✗ 1 of 1 requirements break. The search played 11 directed runs (a sample of placements and timings)
         and 0 random runs
         Its 87 runs cover every placement, with the earliest and latest timings. Each run had one failure
-        (crash), repaired after 1m0s.
+        (crash), repaired after 2m21s.
         ✗ The check fails.
         ! No requirement broke in a sample of 1 seed
-        It played a sample of 1 seed. Each run had one failure (crash), repaired after 1m0s.
+        It played a sample of 1 seed. Each run had one failure (crash), repaired after 2m21s.
         ! The check passes.
         ✗ No requirement was tested: not decided
         Its 95 runs cover every placement, with the earliest and latest timings. Each run had one failure

@@ -43,9 +43,9 @@ fn one_thing_at_a_time() {
               ! The managers can lose their quorum, and then no task is replaced.
               ✗ Requests to people can fail.
 
-                           a node       a node is cut  its process  data when it
-                    tasks  loses power  off, or hangs  is killed    is replaced
-              shop  2      down 3s      down 4s        down 3s      none
+                           a node       a node is cut  its process  a node   data when it
+                    tasks  loses power  off, or hangs  is killed    reboots  is replaced
+              shop  2      down 3s      down 4s        down 3s      up       none
 
             What to do, worst first:
               1. If m is cut off, shop has a problem: its update is paused, though no old task is left.
@@ -66,7 +66,8 @@ fn one_thing_at_a_time() {
               ! failures were tested only at some moments. Raise `--moments` to test more
 
             It played a sample of 1 seed. Each run had one failure (crash, partition, kill-engine, freeze,
-            kill), repaired after 1m0s. The times are the longest in these runs.
+            kill), repaired after 1m0s. A sample of 3 further runs had a reboot. A node that reboots is back at
+            once. The times are the longest in these runs.
 
             ✗ The check fails.
         "#]],

@@ -272,8 +272,10 @@ fn a_permanent_operation_breaks_no_expectation_by_doing_what_it_is_meant_to() {
 steps: [{{at: 1s, run: docker service create -d --name web {flags} nginx}}]
 expect: [{{{claim}}}]\n"
         );
-        let findings =
-            |operations: &str| search(&format!("{text}{operations}"), &without_remedies(1));
+        // A longer outage of the only manager would break the tolerance.
+        let mut brief = without_remedies(1);
+        brief.keeps_lasting = true;
+        let findings = |operations: &str| search(&format!("{text}{operations}"), &brief);
         assert!(
             findings("operations: {except: [grow, drain]}").hold(),
             "{text}"

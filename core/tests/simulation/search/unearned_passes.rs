@@ -23,12 +23,14 @@ fn verdicts(lab: &Lab, lasting_ns: u64) -> [Verdict; 2] {
     let failures = Search {
         kinds: vec![swarmlab_core::scenario::FaultKind::Power],
         lasting_ns,
+        keeps_lasting: true,
         run_count_max: 60,
         only_expected: true,
         ..Search::default()
     };
     let mut sequences = SequenceSearch::new(1).only_expected();
     sequences.lasting_ns = lasting_ns;
+    sequences.keeps_lasting = true;
     sequences.tries_remedies = false;
     [
         lab.check(&failures).unwrap().verdict,

@@ -17,6 +17,8 @@ pub(crate) enum FindingDetail {
     AssumesSharedPath,
     /// The new tasks do not mount the data of the old ones, even on the same node.
     UnmountedData,
+    /// An image exits for lack of a variable, and not for a mistake that its tag shows.
+    MissingVariable,
     /// The key of a service that Docker ignores.
     IgnoredKey(&'static str),
     /// A part of the label that breaks a route.
@@ -37,6 +39,7 @@ impl FindingDetail {
             }
             Self::AssumesSharedPath
             | Self::UnmountedData
+            | Self::MissingVariable
             | Self::IgnoredKey(_)
             | Self::BareViolation => {}
         }

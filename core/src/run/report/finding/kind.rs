@@ -159,7 +159,7 @@ findings! {
     /// A well-known image lacks a variable or the program of its health check, or its data is mounted in the wrong place.
     Exits "exits", Service, High..=High;
     /// Two containers of a well-known database can have the same data directory.
-    SharedData "shared-data" or &["two-writers"], Service, High..=High, finding::own_volume;
+    SharedData "shared-data", Service, High..=High, finding::own_volume;
     /// A task gets no requests for more than a minute, until its first health check.
     LateHealthCheck "late-health-check", Service, Medium..=Medium, finding::add_start_period;
     /// `max_attempts` has no `window`, so restarts add up for as long as the spec stays. It never fails a command.

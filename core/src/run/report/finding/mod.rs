@@ -37,6 +37,7 @@ pub(crate) use severity::OUTAGE_MIN_NS;
 
 use super::certainty::Odds;
 use super::document::FileLocation;
+use super::verdict::failing::FindingGround;
 use crate::base::time::SimTime;
 use crate::run::cause::{CauseChain, SWARM};
 use crate::state::message::Message;
@@ -218,10 +219,16 @@ pub struct RatedFinding {
     /// Whether the run of a search without failures and operations has this finding.
     #[serde(skip)]
     pub(crate) needs_no_failure: bool,
-    /// Whether the finding passes even with `--fail-on`. That keeps a gate green if only a reboot
-    /// or `lint` has found it.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) only_warns: bool,
+    /// What the command knows about the finding. That decides whether it fails.
+    #[serde(skip)]
+    pub(crate) ground: FindingGround,
+    /// The severity that the finding would have if it were no defect. An accepted entry with that
+    /// severity covers it.
+    #[serde(skip)]
+    pub(super) raised_from: Option<FindingSeverity>,
+    /// Whether a check has this finding only because `lint` reports it.
+    #[serde(skip)]
+    pub(crate) is_only_from_lint: bool,
     /// When the outage or other event began.
     #[serde(skip)]
     pub(crate) from: SimTime,
@@ -248,8 +255,8 @@ pub struct RatedFinding {
 }
 
 impl From<SwarmFinding> for RatedFinding {
-    /// Creates a finding that fails only with `--fail-on`. The verdict later prefixes the ID with
-    /// the command.
+    /// Creates a finding that fails no plain run. The verdict of a command later prefixes its ID,
+    /// and decides whether it fails.
     fn from(finding: SwarmFinding) -> Self {
         Self {
             id: format!("{}/{}", finding.kind.as_str(), finding.subject.name),
@@ -269,7 +276,9 @@ impl From<SwarmFinding> for RatedFinding {
             needs_hung_manager: finding.needs_hung_manager,
             needs_reboot: false,
             needs_no_failure: false,
-            only_warns: false,
+            ground: FindingGround::Seen,
+            raised_from: None,
+            is_only_from_lint: false,
             cause: finding.cause,
             from: finding.from,
             review: None,
@@ -295,7 +304,7 @@ impl RatedFinding {
     pub(crate) fn of_requirement(self, word: &'static str) -> Self {
         Self {
             requirement_word: Some(word),
-            ..self.with_kind_word(word).failing(true)
+            ..self.with_kind_word(word).on_ground(FindingGround::Question)
         }
     }
 
@@ -309,11 +318,6 @@ impl RatedFinding {
     pub(crate) fn with_former_rating(self, word: &'static str, severity: FindingSeverity) -> Self {
         let former = Some((word, severity));
         Self { former, ..self }
-    }
-
-    /// Sets whether this finding fails the verdict when `--fail-on` is not given.
-    pub(crate) fn failing(self, fails: bool) -> Self {
-        Self { fails, ..self }
     }
 
     pub(crate) fn has_detail(&self, detail: &FindingDetail) -> bool {
@@ -441,9 +445,10 @@ impl RatedFinding {
         self.review.as_ref().map_or(&[], |it| &it.unset_variables)
     }
 
-    /// Whether a check has this finding only because `lint` reports it.
-    pub(crate) const fn is_only_from_lint(&self) -> bool {
-        self.only_warns && !self.needs_reboot
+    /// Whether this finding is about the two writers that a start-first update asks for. Those that
+    /// a failure causes are a trade-off.
+    pub(crate) fn is_start_first_mistake(&self) -> bool {
+        self.kind == FindingKind::TwoWriters && self.ground == FindingGround::Mistake
     }
 
     /// Whether a task may end and never be replaced, against the owner's wish.

@@ -1,10 +1,11 @@
-//! Decides which findings fail a command, given the accepted findings and `--fail-on`, and shows
+//! Keeps the findings of a verdict, applies the accepted findings and `--fail-on` to them, and shows
 //! that in the report.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
 
 use super::Verdict;
+use super::failing::FindingGround;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::run::report::accepted::AcceptedFindings;
 use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, TestCase};
@@ -24,7 +25,12 @@ impl Verdict {
         command: &str,
         findings: impl IntoIterator<Item = RatedFinding>,
     ) {
-        self.set_findings_without_failing(command, findings);
+        let rule = self.rule;
+        let judged = findings.into_iter().map(|mut finding| {
+            finding.apply_rule(rule);
+            finding
+        });
+        self.set_findings_without_failing(command, judged);
         self.update_result();
     }
 
@@ -52,52 +58,46 @@ impl Verdict {
         self.findings.order_by_key(|it| Reverse(it.severity));
     }
 
-    /// Adds findings to the verdict, skipping any whose ID is already present.
+    /// Adds findings to the verdict. One whose ID is present can only make that one a mistake.
     pub(crate) fn add_findings(&mut self, findings: Vec<RatedFinding>) {
         for mut finding in findings {
             finding.id.insert_str(0, &self.id_prefix);
-            if self.findings.iter().any(|it| it.id == finding.id) {
-                continue;
+            match self.findings.iter_mut().find(|it| it.id == finding.id) {
+                Some(known) if finding.ground == FindingGround::Mistake => known.note_mistake(),
+                Some(_) => {}
+                None => self.findings.push(finding),
             }
-            let index = self
-                .findings
-                .partition_point(|it| it.severity >= finding.severity);
-            self.findings.insert(index, finding);
         }
+        self.apply_rule();
+    }
+
+    /// Decides again which findings fail, and puts the most severe ones first.
+    pub(crate) fn apply_rule(&mut self) {
+        for finding in &mut self.findings {
+            finding.apply_rule(self.rule);
+        }
+        self.findings.order_by_key(|it| Reverse(it.severity));
         self.update_result();
     }
 
-    /// Adds a finding if its ID is new, and returns whether it is.
-    pub(crate) fn add_if_new(&mut self, finding: RatedFinding) -> bool {
-        let id = format!("{}{}", self.id_prefix, finding.id);
-        let is_new = self.findings.iter().all(|it| it.id != id);
-        if is_new {
-            self.add_findings(vec![finding]);
-        }
-        is_new
-    }
-
     /// Lets accepted findings pass. With `fail_on`, the other findings fail if they have at least
-    /// that severity, unless they are remarks or only warn. Without it, they are unchanged. Errors
-    /// that kept the command from reaching a result always fail it.
+    /// that severity, unless they are remarks. What kept the command from reaching a result always
+    /// fails it.
     pub fn gate(&mut self, accepted: &AcceptedFindings, fail_on: Option<FindingSeverity>) {
+        self.rule.fail_on = fail_on;
         for finding in &mut self.findings {
             let lookup = accepted.find_acceptance(&self.id_prefix, finding);
-            finding.accepted = lookup.reason.map(str::to_owned);
+            // A comment in the stack file may have accepted the finding already.
+            if let Some(reason) = lookup.reason {
+                finding.accepted = Some(reason.to_owned());
+            }
             finding.acceptance = lookup.terms.map(Arc::new);
-
-            let would_fail = match fail_on {
-                Some(threshold) => finding.severity >= threshold,
-                None => finding.fails,
-            };
-            let can_fail = !finding.kind.is_remark() && !finding.only_warns;
-            finding.fails = would_fail && can_fail && finding.accepted.is_none();
         }
 
         self.accept_dropped_requests();
         self.stale = accepted.stale(&self.id_prefix, &self.findings);
         self.is_gated = true;
-        self.update_result();
+        self.apply_rule();
     }
 
     /// Marks a finding about failed requests as accepted if the outage of the same service is
@@ -122,7 +122,6 @@ impl Verdict {
             if let Some(outage) = outage {
                 requests.accepted.clone_from(&outage.accepted);
                 requests.acceptance.clone_from(&outage.acceptance);
-                requests.fails = false;
             }
         }
     }
@@ -325,6 +324,13 @@ impl Acceptance {
 }
 
 impl RatedFinding {
+    /// Notes that this finding is a mistake, unless more is known about it already.
+    pub(crate) fn note_mistake(&mut self) {
+        if self.ground == FindingGround::Seen {
+            self.set_ground(FindingGround::Mistake);
+        }
+    }
+
     pub(crate) const fn rating(&self) -> Rating {
         if self.fails {
             Rating::Bad

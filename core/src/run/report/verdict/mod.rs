@@ -2,12 +2,13 @@
 //! assumptions.
 //!
 //! `of_run` reads a verdict from a simulation, and `assumption` has what it takes for granted.
-//! `gate` decides which findings fail it. `sections` adds it to a full report, and `brief` writes
+//! `failing` says which findings fail it, and `gate` applies accepted findings to that. `sections` adds it to a full report, and `brief` writes
 //! the short one in the order of `ranking`. `never_placed` finds the passes that have tested
 //! nothing.
 
 mod assumption;
 pub(crate) mod brief;
+pub(crate) mod failing;
 mod gate;
 pub(crate) mod never_placed;
 mod of_run;
@@ -19,6 +20,7 @@ use std::sync::Arc;
 use serde::Serialize;
 
 pub use self::assumption::{Assumption, AssumptionKind};
+use self::failing::FailureRule;
 pub use super::certainty::{Certainty, CertaintyKind, Odds};
 pub use super::engine_bugs::{BugExposure, DecidingBug};
 use super::finding::{FixPlan, RatedFinding};
@@ -107,6 +109,9 @@ pub struct Verdict {
     /// Whether [`Self::gate`] has applied the accepted findings and `--fail-on`.
     #[serde(skip)]
     pub(crate) is_gated: bool,
+    /// What the caller has changed about the findings that fail.
+    #[serde(skip)]
+    pub(crate) rule: FailureRule,
 }
 
 /// When a snapshot of a real cluster was taken.
@@ -156,6 +161,7 @@ impl Verdict {
             is_aborted: false,
             id_prefix: String::new(),
             is_gated: false,
+            rule: FailureRule::default(),
         }
     }
 

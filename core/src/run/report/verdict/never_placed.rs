@@ -4,9 +4,10 @@
 
 use super::{AssumptionKind, Verdict};
 use crate::base::collections::FlatSet;
-use crate::run::scenario::{Claim, Expectation, When};
+use crate::run::scenario::{Claim, Count, Expectation, TaskTotals, When};
 use crate::run::simulation::Simulation;
 use crate::state::model::{Service, ServiceMode, TaskState};
+use crate::state::store::Store;
 
 /// Returns the services that have had no task on a node so far, and of which an expectation with
 /// `always` or `at: end` is true now.
@@ -63,6 +64,64 @@ pub(crate) fn was_placed(run: &Simulation, name: &str) -> bool {
     history.is_some_and(|history| history.has_started)
 }
 
+/// Whether a service wants tasks and has never had one on a node, whatever the ties.
+pub(crate) fn is_stranded(run: &Simulation, service: &Service) -> bool {
+    let swarm = run.swarm();
+    let wants_tasks = service.spec.mode != ServiceMode::Replicated { replicas: 0 };
+    // With other ties, the tasks of other services might have left room on an eligible node.
+    let mut services = swarm.kernel.store.services();
+    let may_find_room = swarm.eligible_nodes(service).next().is_some()
+        && services.any(|it| was_placed(run, it.name()));
+    wants_tasks && !may_find_room && !was_placed(run, service.name())
+}
+
+/// Whether an expectation says that a service has no task on a node.
+pub(crate) fn is_meant_to_wait(
+    run: &Simulation,
+    service: &Service,
+    expectations: &[Expectation],
+) -> bool {
+    let store = &run.swarm().kernel.store;
+    let claims = expectations.iter().map(|it| &it.claim);
+    claims
+        .filter(|claim| expects_absence(claim))
+        .flat_map(|claim| counted_services(claim, store))
+        .any(|it| it.id == service.id)
+}
+
+/// Whether a claim asks for no task at all, or also counts those without a node.
+pub(crate) fn expects_absence(claim: &Claim) -> bool {
+    let is_zero = |count: Option<Count>| count.is_some_and(|it| it.holds(0) && !it.holds(1));
+    let in_totals = |totals: &TaskTotals| {
+        totals.pending.is_some()
+            || totals.desired.is_some()
+            || is_zero(totals.running)
+            || is_zero(totals.serving)
+    };
+
+    match claim.strict() {
+        Claim::Service(claim) => in_totals(&claim.totals()),
+        Claim::Placement(claim) => {
+            claim.total.as_deref().is_some_and(in_totals)
+                || is_zero(claim.serving)
+                || is_zero(claim.distinct)
+        }
+        _ => false,
+    }
+}
+
+/// Returns the services whose tasks a claim counts.
+pub(crate) fn counted_services<'s>(claim: &Claim, store: &'s Store) -> Vec<&'s Service> {
+    match claim.strict() {
+        Claim::Placement(claim) => claim.selected_services(store),
+        Claim::Service(claim) if claim.counts_tasks() => {
+            let service = store.service_by_name(&claim.service);
+            service.into_iter().map(|it| &**it).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
 /// Says why a service has no task on a node.
 pub(crate) fn reason(run: &Simulation, service: &Service) -> String {
     let store = &run.swarm().kernel.store;
@@ -95,5 +154,25 @@ impl Verdict {
             .iter()
             .map(|service| format!("{} {}", service.name(), reason(run, service)));
         self.assume(AssumptionKind::NeverPlaced, subjects);
+    }
+
+    /// Leaves a search undecided if one of these services should run, and cannot get a node whatever
+    /// the ties. Its `expectations` then hold without a test.
+    pub(crate) fn abort_for_stranded(
+        &mut self,
+        run: &Simulation,
+        services: &[&Service],
+        expectations: &[Expectation],
+    ) {
+        for service in services {
+            if is_stranded(run, service) && !is_meant_to_wait(run, service, expectations) {
+                self.abort(format!(
+                    "whether the expectations about {} hold when it runs, because it {}. If that \
+                     is intended, expect its `pending` tasks",
+                    service.name(),
+                    reason(run, service)
+                ));
+            }
+        }
     }
 }

@@ -9,6 +9,7 @@ mod clients;
 mod data;
 mod domains;
 mod loss;
+mod mistakes;
 mod operator;
 mod purpose;
 mod risk;
@@ -26,6 +27,7 @@ pub(crate) use domains::{
     FailureDomain, is_zone_key, live_nodes, matches_name_or_label, nodes_named, zone_keys,
 };
 pub(crate) use loss::{Majority, NodeLossOutcome, lose};
+pub(crate) use mistakes::{host_path_of, is_mistake, names_machine, selects};
 pub(crate) use operator::{ConvergenceRule, NodeTurn, PATIENCE_NS, SwarmOperator, next_second};
 pub(crate) use purpose::{further_replica, is_one_off, is_routed, may_be_one_off, may_run_twice};
 pub(crate) use risk::Risk;

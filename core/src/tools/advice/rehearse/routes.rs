@@ -4,6 +4,7 @@ use super::belongs;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::node::proxy::{ProxyRoutes, ProxyView, RouteMistake, named_routers};
 use crate::run::report::finding::{FindingDetail, FindingKind, RatedFinding, SwarmFinding};
+use crate::run::report::verdict::failing::FindingGround;
 use crate::state::message::{finding, proxy as message};
 use crate::state::model::{Network, Service};
 use crate::swarm::Swarm;
@@ -31,7 +32,7 @@ impl UnservedRoute<'_> {
 
         let finding = SwarmFinding::new(FindingKind::Route, &mask.text(&self.name), message)
             .with_detail(detail);
-        Some(RatedFinding::from(finding).failing(self.is_certain))
+        Some(RatedFinding::from(finding).on_ground_if(self.is_certain, FindingGround::Mistake))
     }
 }
 

@@ -3,7 +3,7 @@
 
 use super::data::{StorageReach, data_mount, database_mount, unsaved_data};
 use super::purpose::{is_server, overlap_in_update};
-use super::{is_routed, replicas, spec_risks};
+use super::{is_mistake, is_routed, replicas, spec_risks};
 use crate::base::collections::FlatMap;
 use crate::base::time::MINUTE;
 use crate::base::units::Duration;
@@ -12,6 +12,7 @@ use crate::docker::compose::{self, StackConfig};
 use crate::node::proxy::{ProxyRoutes, needs_manager};
 use crate::run::report::finding::{FindingDetail, FindingKind, RatedFinding, SwarmFinding};
 use crate::run::report::rooms::NodeCapacity;
+use crate::run::report::verdict::failing::FindingGround;
 use crate::run::scenario::ParsedScenario;
 use crate::state::context::Context;
 use crate::state::engine::{Image, WellKnownImage};
@@ -66,7 +67,17 @@ pub(crate) fn spec_findings(
         .into_iter()
         .map(RatedFinding::from)
         .chain(exit_findings)
+        .map(|finding| with_ground(context, finding))
         .collect()
+}
+
+/// Marks a finding as a mistake if it is one.
+fn with_ground(context: &Context, mut finding: RatedFinding) -> RatedFinding {
+    let service = context.store.service_by_name(&finding.subject.name);
+    if service.is_some_and(|service| is_mistake(context, &finding, service)) {
+        finding.note_mistake();
+    }
+    finding
 }
 
 /// Returns the findings about one service. `databases` are all those of the swarm, each with the
@@ -292,9 +303,7 @@ pub(crate) fn late_check_ns(spec: &ServiceSpec) -> Option<u64> {
     check.first_wait_ns().filter(|&it| it > FIRST_CHECK_MAX_NS)
 }
 
-/// Finds a reason why a container of the real image would not keep running. A mistake that follows
-/// from the image's tag fails the swarmlab command. A missing variable does not, because it may be
-/// unset only where swarmlab runs.
+/// Finds a reason why a container of the real image would not keep running.
 fn exit_finding(
     context: &Context,
     scenario: &ParsedScenario,
@@ -319,24 +328,31 @@ fn exit_finding(
             remedy: lacked_program(container).map(|_| message::add_health_check()),
             ..SwarmFinding::new(FindingKind::Exits, name, mistake)
         };
-        return Some(RatedFinding::from(finding).failing(true));
+        return Some(finding.into());
     }
-    missing_variable(scenario, service, image).map(RatedFinding::from)
+
+    // A service that an import shows has started, whatever its variables are.
+    let existing = &scenario.existing.services;
+    let has_started = existing.iter().any(|it| it.what.name == name);
+    let mut finding = RatedFinding::from(missing_variable(service, image, has_started)?);
+    if has_started {
+        finding.set_ground(FindingGround::Excused);
+    }
+    Some(finding)
 }
 
 /// Finds a variable that a service does not set, although its `image` exits without it.
 fn missing_variable(
-    scenario: &ParsedScenario,
     service: &Service,
     image: &'static WellKnownImage,
+    has_started: bool,
 ) -> Option<SwarmFinding> {
     let name = service.name();
     let container = &service.spec.task.container;
 
     // An existing service with mounts probably has data, and the image needs the variable only to
     // initialize it.
-    let existing = &scenario.existing.services;
-    if !container.mounts.is_empty() && existing.iter().any(|it| it.what.name == name) {
+    if has_started && !container.mounts.is_empty() {
         return None;
     }
 
@@ -344,6 +360,7 @@ fn missing_variable(
     let message = tip::needs_variable(name, image.name, variable);
     Some(SwarmFinding {
         remedy: Some(message::set_variable(variable)),
+        detail: Some(Box::new(FindingDetail::MissingVariable)),
         ..SwarmFinding::new(FindingKind::Exits, name, message)
     })
 }

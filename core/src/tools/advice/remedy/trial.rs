@@ -112,6 +112,22 @@ pub(crate) struct ProbedChange {
     update_findings: Vec<SwarmFinding>,
 }
 
+impl ProbedChange {
+    /// Returns this result without the costs of an update that other changes of `service` remove.
+    /// `changed` is the settled cluster with all changes.
+    pub(crate) fn beside_other_changes(&self, service: &str, changed: &Simulation) -> Self {
+        let mut probed = self.clone();
+        if !self.update_findings.is_empty() {
+            let left = ServiceProbe::run(changed, service).update_findings;
+            let is_gone = |finding: &mut SwarmFinding| !left.iter().any(|it| it.is_like(finding));
+            for gone in probed.update_findings.extract_if(.., is_gone) {
+                probed.costs.retain(|cost| *cost != update_cost(&gone));
+            }
+        }
+        probed
+    }
+}
+
 impl TrialCluster<'_> {
     pub(super) fn swarm(&self) -> &Swarm {
         self.settled.swarm()
@@ -263,11 +279,11 @@ impl TrialCluster<'_> {
         };
 
         let with_change = ServiceProbe::run(changed, service);
-        check_probe(&with_change, service, finding)?;
+        let without_change = ServiceProbe::run(self.settled, service);
+        check_probe(&without_change, &with_change, service, finding)?;
 
         let command_costs = self.try_command(change)?;
 
-        let without_change = ServiceProbe::run(self.settled, service);
         let mut costs = Vec::new();
         if with_change.waiting_count > without_change.waiting_count {
             costs.push(drain_cost(change, service, with_change.waiting_count));
@@ -282,7 +298,7 @@ impl TrialCluster<'_> {
 
         let update_findings = new_update_findings(&without_change, &with_change);
         for finding in &update_findings {
-            costs.push(format!("during an update, {finding}"));
+            costs.push(update_cost(finding));
         }
         costs.extend(deeper_drop_cost(service, &without_change, &with_change));
 
@@ -397,7 +413,12 @@ impl TrialCluster<'_> {
                 && other.severity >= finding.severity;
             // What needs a slow node can hit nearly any service, whatever is changed.
             let is_rarer = other.needs_slow_node && !finding.needs_slow_node;
-            !is_rarer && (other.id == finding.id || is_alike && !other.is_single_point_of_failure())
+            // The update order has no bearing on the second writer that a failure causes.
+            let has_other_cause =
+                finding.is_start_first_mistake() && !other.is_start_first_mistake();
+            !is_rarer
+                && !has_other_cause
+                && (other.id == finding.id || is_alike && !other.is_single_point_of_failure())
         });
         if stays || after.error_count() > self.verdict.error_count() {
             return Err(TrialFailure::Rejected);
@@ -474,13 +495,19 @@ impl TrialCluster<'_> {
 /// Rejects a change if the probe of its service hangs, or still shows the outage during an update
 /// that `finding` is about.
 fn check_probe(
+    without_change: &ServiceProbe,
     with_change: &ServiceProbe,
     service: &str,
     finding: &RatedFinding,
 ) -> Result<(), TrialFailure> {
     use FindingKind as Kind;
 
-    if !with_change.ends {
+    // An update that hangs already has a finding and a fix of its own.
+    let is_about_restarts = matches!(
+        finding.kind,
+        Kind::RestartsUsedUp | Kind::NeverRestarts | Kind::EndsIfUnhealthy | Kind::EndsWithEngine
+    );
+    if !with_change.ends && (without_change.ends || !is_about_restarts) {
         return Err(rejected_for("an update or a drain would not end"));
     }
     let has_gap = with_change
@@ -491,6 +518,10 @@ fn check_probe(
         return Err(TrialFailure::Rejected);
     }
     Ok(())
+}
+
+fn update_cost(finding: &SwarmFinding) -> String {
+    format!("during an update, {finding}")
 }
 
 fn rejected_for(reason: impl Into<String>) -> TrialFailure {

@@ -12,6 +12,7 @@ use crate::run::report::finding::{
     Advice, FindingKind, FixPlan, JointTest, RatedFinding, UnfixedFinding,
 };
 use crate::run::report::verdict::Verdict;
+use crate::run::simulation::Simulation;
 use crate::tools::advice::remedy::{
     ChosenChange, ProbedChange, RemedyChange, RemedyInput, RemedyNeed, ScenarioInput, TrialCluster,
     TrialFailure, Trials,
@@ -224,11 +225,15 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
         }
 
         let repeated = match self.cluster.with_changes(self.input, &changes) {
-            Ok(changed) => changed.search(self.search, &changes, &watched, self.should_continue),
+            Ok(changed) => {
+                let settled = changed.settled.fork();
+                let after = changed.search(self.search, &changes, &watched, self.should_continue);
+                after.map(|after| self.evaluate(after, &settled))
+            }
             Err(why) => Err(why.into()),
         };
         match repeated {
-            Ok(after) => self.evaluate(after),
+            Ok(result) => result,
             Err(stopped) if matches!(stopped.why, TrialFailure::Untried) => {
                 JointResult::Interrupted
             }
@@ -241,8 +246,10 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
         }
     }
 
-    /// Decides for each chosen change whether it has done its job.
-    fn evaluate(&self, after: RepeatedSearch) -> JointResult {
+    /// Decides for each chosen change whether it has done its job. `settled` is the cluster with all
+    /// of them.
+    fn evaluate(&self, after: RepeatedSearch, settled: &Simulation) -> JointResult {
+        let changes = self.changes();
         let mut advice = Vec::new();
         let mut staying = Vec::new();
         let mut last_harmful = None;
@@ -250,6 +257,14 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
             let Some((change, probed)) = &slot.chosen else {
                 continue;
             };
+            let is_other = |it: &&RemedyChange| *it != change && it.service() == change.service();
+            let probed = match change.service() {
+                Some(service) if changes.iter().any(is_other) => {
+                    &probed.beside_other_changes(service, settled)
+                }
+                _ => probed,
+            };
+
             let finding = slot.searched.need.finding;
             let own_effects = self.without_effects_of_others(&after.verdict, finding, change);
             match self
@@ -329,10 +344,11 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
 
             if let Some(same) = after.findings.iter_mut().find(|it| it.id == mistake.id) {
                 same.review.get_or_insert_default().is_mistake = true;
-            } else if mistake.is_only_from_lint() {
+            } else if mistake.is_only_from_lint {
                 after.findings.push(mistake.clone());
             }
         }
+        after.update_result();
     }
 
     fn finish(&self, mut after: RepeatedSearch, advice: Vec<Advice>) -> FixPlan {
@@ -356,7 +372,7 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
         // knows is not in the second search, whether it has gone or not.
         let after_ids: FlatSet<&String> = after.verdict.findings.iter().map(|it| &it.id).collect();
         for finding in &self.unchanged.verdict.findings {
-            let is_gone = !after_ids.contains(&&finding.id) && !finding.is_only_from_lint();
+            let is_gone = !after_ids.contains(&&finding.id) && !finding.is_only_from_lint;
             if is_gone && !plan.removes(&finding.id) && finding.service().is_some() {
                 let mut fixes = plan.fixes.iter_mut();
                 if let Some(fix) = fixes.find(|it| it.service.as_deref() == finding.service()) {

@@ -340,9 +340,7 @@ impl SearchReport for Findings {
             .iter()
             .enumerate()
             .filter_map(|(index, finding)| {
-                let scenario = self
-                    .kept(index, self.reported_failure_set(index))
-                    .or_else(|| self.kept_for_warning(index))?;
+                let scenario = self.kept(index, self.reported_failure_set(index))?;
                 Some((finding.promise.to_string(), scenario))
             })
             .collect()

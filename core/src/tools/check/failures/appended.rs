@@ -62,16 +62,14 @@ pub(super) fn reboots(
     baseline: &BaselineRun,
     search: &Search,
 ) -> Vec<TimedFault> {
-    let moment_count = if search.fault_count_max == 0 {
-        0
-    } else if search.kinds.contains(&Kind::Reboot) {
-        baseline.moments.len()
-    } else {
-        usize::from(search.warns_of_reboots)
-    };
-    if moment_count == 0 {
+    if search.fault_count_max == 0 || !search.kinds.contains(&Kind::Reboot) {
         return Vec::new();
     }
+    let moment_count = if is_broad(search) {
+        1
+    } else {
+        baseline.moments.len()
+    };
 
     let mut nodes: Vec<&String> = scenario.nodes.iter().map(|node| &node.name).collect();
     nodes.order_by_key(|node| Reverse(services_on(baseline.ended.swarm(), node).len()));
@@ -88,6 +86,14 @@ pub(super) fn reboots(
         }
     }
     reboots
+}
+
+/// Whether a search has all the usual kinds of failures, as by default. Its reboots are then further
+/// runs in the settled swarm, and its coverage is that of the other failures.
+pub(super) fn is_broad(search: &Search) -> bool {
+    // A generated cluster has no zones.
+    let mut usual = Kind::DEFAULT.iter().filter(|&&kind| kind != Kind::Zone);
+    usual.all(|kind| search.kinds.contains(kind))
 }
 
 fn run_count_max(search: &Search) -> usize {
@@ -139,24 +145,22 @@ impl Check {
         }
     }
 
-    /// Whether the harm of a case is only a warning, so that the case tests no requirement.
-    pub(crate) fn only_warns(&self, case: &Case) -> bool {
-        case.has_reboot() && !self.search.kinds.contains(&Kind::Reboot)
-    }
-
-    /// Returns the cases that can fail the check. Those that only warn follow them.
-    pub(crate) fn failing_cases(&self) -> &[Case] {
-        let count = self.cases.partition_point(|case| !self.only_warns(case));
+    /// Returns the cases that the coverage of the check is about. The reboots of a broad search
+    /// follow them.
+    pub(crate) fn main_cases(&self) -> &[Case] {
+        if !is_broad(&self.search) {
+            return &self.cases;
+        }
+        let count = self.cases.partition_point(|case| !case.has_reboot());
         &self.cases[..count]
     }
 
-    /// Returns the number of possible cases with one fault that can fail the check.
-    pub(crate) fn failing_single_count(&self) -> usize {
-        if self.search.kinds.contains(&Kind::Reboot) {
-            self.single_count
-                .saturating_add(self.appended.possible_count)
-        } else {
-            self.single_count
+    /// Returns the number of possible [main cases](Self::main_cases) with one fault.
+    pub(crate) fn main_single_count(&self) -> usize {
+        if is_broad(&self.search) {
+            return self.single_count;
         }
+        self.single_count
+            .saturating_add(self.appended.possible_count)
     }
 }

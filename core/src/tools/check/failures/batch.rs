@@ -71,8 +71,6 @@ struct CheckRecord<'c> {
     broken: Vec<StoredViolation<&'c Requirement, &'c Message>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     broken_by_fewer: Vec<StoredViolation<&'c Requirement, &'c Message>>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    warned: Vec<StoredViolation<&'c Requirement, &'c Message>>,
     findings: &'c Option<Vec<SwarmFinding>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     draws: &'c Option<CaseDraws>,
@@ -92,8 +90,6 @@ struct StoredCheckRun {
     broken: Vec<StoredViolation<Value, Message>>,
     #[serde(default)]
     broken_by_fewer: Vec<StoredViolation<Value, Message>>,
-    #[serde(default)]
-    warned: Vec<StoredViolation<Value, Message>>,
     /// The findings of the run. Records from versions before 0.3 have none.
     findings: Option<Vec<SwarmFinding>>,
     draws: Option<CaseDraws>,
@@ -128,11 +124,6 @@ fn id_parameters(search: &Search) -> Value {
 }
 
 impl CaseBatch {
-    /// Whether the file that begins with `first_record` was written for a check with reboots.
-    pub fn has_reboots(first_record: &str) -> bool {
-        from_line::<RunOrigin>(first_record).is_ok_and(|it| it.base_run_count() < it.run_count)
-    }
-
     /// Lists the runs, each of which gets `budget`. `scenario` is the parsed `input`. To resume a
     /// batch, pass its first record as `first_record`, because earlier versions listed different
     /// runs. Otherwise pass an empty string.
@@ -402,7 +393,6 @@ impl Batch for CaseBatch {
                 case,
                 broken: self.stored(&result.broken),
                 broken_by_fewer: self.stored(&result.broken_by_fewer),
-                warned: self.stored(&result.warned),
                 findings: &result.findings,
                 draws: &result.draws,
                 uncounted: &result.uncounted,
@@ -418,7 +408,6 @@ impl Batch for CaseBatch {
             faults,
             broken,
             broken_by_fewer,
-            warned,
             findings,
             mut draws,
             uncounted,
@@ -437,17 +426,8 @@ impl Batch for CaseBatch {
             ));
         }
 
-        // The ID of a batch does not say whether its reboots only warn, so this check decides that.
-        let violations = [self.restored(broken)?, self.restored(warned)?].concat();
-        let (broken, warned) = if self.check.only_warns(self.case(run)) {
-            (Vec::new(), violations)
-        } else {
-            (violations, Vec::new())
-        };
-
         Ok(CaseResult {
-            broken,
-            warned,
+            broken: self.restored(broken)?,
             broken_by_fewer: self.restored(broken_by_fewer)?,
             findings,
             draws,

@@ -32,6 +32,7 @@ use crate::tools::check::requirements::requirement::{
 };
 use crate::tools::check::requirements::restart_loops::RestartLoops;
 use crate::tools::check::requirements::slow_nodes::SlowNodes;
+use crate::tools::check::requirements::tolerance;
 use crate::tools::check::requirements::unrelated::Unrelated;
 use crate::tools::check::requirements::{as_written, rating};
 use crate::tools::check::requirements::{network_waits, symmetry};
@@ -40,7 +41,7 @@ use crate::tools::check::rounds::{draws, listing};
 /// The faults to try, and the limits of the search.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Search {
-    /// The kinds of faults. By default, [`Kind::Reboot`] is not among them.
+    /// The kinds of faults. Beside all of [`Kind::DEFAULT`], a reboot strikes only the settled swarm.
     pub kinds: Vec<Kind>,
     /// The maximum number of faults in a run.
     pub fault_count_max: usize,
@@ -60,16 +61,16 @@ pub struct Search {
     /// 20 as far as that limit allows.
     #[serde(skip)]
     pub random_run_count: Option<usize>,
-    /// Whether the nodes also reboot if `kinds` lacks that, once the swarm has settled. What such a
-    /// reboot does is a warning, as in `swarmlab check` without `--kind`.
+    /// Whether a `lasting_ns` of a minute is kept although an expectation tolerates more. By
+    /// default, the faults then outlast the longest tolerance.
     #[serde(skip)]
-    pub warns_of_reboots: bool,
+    pub keeps_lasting: bool,
 }
 
 impl Default for Search {
     fn default() -> Self {
         Self {
-            kinds: Kind::DEFAULT.to_vec(),
+            kinds: [Kind::DEFAULT, &[Kind::Reboot]].concat(),
             fault_count_max: 1,
             lasting_ns: MINUTE,
             moment_count_max: 16,
@@ -77,7 +78,7 @@ impl Default for Search {
             seed_count: 1,
             only_expected: false,
             random_run_count: None,
-            warns_of_reboots: false,
+            keeps_lasting: false,
         }
     }
 }
@@ -157,8 +158,6 @@ pub struct CaseResult {
     /// The violations that some of the faults cause too. They count only for a requirement that no
     /// case violates otherwise.
     pub(crate) broken_by_fewer: Violations,
-    /// The violations of a case that only warns. They are not in `broken`.
-    pub(crate) warned: Violations,
     /// The findings that are new or worse compared with the run without faults. None if the run was
     /// not observed.
     pub findings: Option<Vec<SwarmFinding>>,
@@ -318,12 +317,16 @@ fn evaluate_baseline(
 ) -> Result<(verdict::Verdict, Vec<Problem>), Diagnostics> {
     let mut problems = baseline::problems(run, search.only_expected);
     let mut verdict = run.outcome.verdict.without_failures();
+    verdict.rule.only_expected = search.only_expected;
     verdict.cut_short.extend(notes);
     as_written::judge(written, options, &mut problems, &mut verdict)?;
     verdict.note_engine_bugs(written);
 
     let unplaced = never_placed::services(&run.ended, &written.expectations);
     verdict.note_never_placed(&run.ended, &unplaced);
+    if search.only_expected {
+        verdict.abort_for_stranded(&run.ended, &unplaced, &written.expectations);
+    }
     Ok((verdict, problems))
 }
 
@@ -377,6 +380,10 @@ impl Check {
         search: &Search,
         list: CaseList,
     ) -> Result<Self, Diagnostics> {
+        let search = &Search {
+            lasting_ns: tolerance::lasting_ns(original, search.lasting_ns, search.keeps_lasting),
+            ..search.clone()
+        };
         let baseline = CheckBaseline::play(original, options, search, list)?;
         let singles = SingleFaults::new(&baseline.scenario, &baseline.run, search, list);
         let reboots = appended::reboots(&baseline.scenario, &baseline.run, search);
@@ -500,7 +507,7 @@ impl Check {
     }
 
     fn without_case(&self) -> impl Iterator<Item = &MonitoredRequirement> {
-        let cases = self.failing_cases();
+        let cases = self.main_cases();
         self.requirements.iter().filter(move |monitored| {
             self.search.fault_count_max > 0
                 && !cases.iter().any(|case| monitored.is_tested_by(case))

@@ -1,5 +1,6 @@
 //! Decides whether the directed runs of a check have tried every choice, or a sample.
 
+use super::appended::is_broad;
 use super::check::{CaseResult, Check};
 use crate::base::time::SimTime;
 use crate::run::report::certainty::grouped;
@@ -55,9 +56,11 @@ impl Check {
         (0..self.requirements.len()).any(|it| self.has_later_step(it) || self.lacks_moments(it))
     }
 
-    /// Whether reboots can break a requirement. They get too few runs to try every choice.
+    /// Whether reboots are among the main cases. They get too few runs to try every choice.
     fn samples_reboots(&self) -> bool {
-        self.search.fault_count_max > 0 && self.search.kinds.contains(&Kind::Reboot)
+        self.search.fault_count_max > 0
+            && self.search.kinds.contains(&Kind::Reboot)
+            && !is_broad(&self.search)
     }
 
     /// Whether the check has every failure at the chosen moments, apart from reboots.

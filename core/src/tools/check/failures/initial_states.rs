@@ -106,7 +106,7 @@ impl InitialStates {
 
 pub(crate) fn explorer(symmetry: &Arc<Symmetry>, check: &Check, tape: Tape) -> Explorer {
     let mut explorer = Explorer::new(Arc::clone(symmetry), tape);
-    explorer.awaits_fault = check.search.fault_count_max > 0 && check.failing_single_count() > 0;
+    explorer.awaits_fault = check.search.fault_count_max > 0 && check.main_single_count() > 0;
     explorer
 }
 

@@ -192,7 +192,6 @@ impl CaseProgress {
         CaseResult {
             broken,
             broken_by_fewer: Vec::new(),
-            warned: Vec::new(),
             findings: Some(findings),
             draws: check.draws.is_some().then_some(draws),
             uncounted,
@@ -417,9 +416,6 @@ impl CheckPlayer {
         let mut result = progress.into_result(check);
         if case.faults.len() > 1 {
             self.set_aside_broken_by_fewer(check, case, count, &mut result);
-        }
-        if check.only_warns(case) {
-            result.warned = std::mem::take(&mut result.broken);
         }
         result
     }

@@ -42,11 +42,19 @@ use crate::run::simulation::Budget;
 /// The limits of a search for sequences.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "they are independent options"
+)]
 pub struct SequenceSearch {
     /// The maximum number of operations in a sequence, up to [`Self::DEPTH_MAX`].
     pub depth: usize,
     /// How long a node stays drained or down.
     pub lasting_ns: u64,
+    /// Whether a `lasting_ns` of a minute is kept although an expectation tolerates more. By
+    /// default, a node is then away for longer than the longest tolerance.
+    #[serde(skip)]
+    pub keeps_lasting: bool,
     /// The maximum number of runs, random ones included. If that is too few, ties and timing are
     /// sampled, and then sequences.
     pub run_count_max: usize,
@@ -105,6 +113,7 @@ impl SequenceSearch {
         Self {
             depth,
             lasting_ns: MINUTE,
+            keeps_lasting: false,
             run_count_max: 100_000,
             random_run_count: None,
             sample_count_max: None,

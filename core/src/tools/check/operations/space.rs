@@ -28,6 +28,7 @@ use crate::tools::check::requirements::focus::PropertyFocus;
 use crate::tools::check::requirements::requirement::{
     MonitoredRequirement, Requirement, updates_finish,
 };
+use crate::tools::check::requirements::tolerance;
 use crate::tools::check::requirements::unrelated::Unrelated;
 use crate::tools::check::requirements::{rating, symmetry};
 use crate::tools::check::rounds::{draws, listing};
@@ -102,6 +103,7 @@ impl SearchSpace {
         check_run_count(search)?;
         let search = SequenceSearch {
             depth: search.depth.min(SequenceSearch::DEPTH_MAX),
+            lasting_ns: tolerance::lasting_ns(scenario, search.lasting_ns, search.keeps_lasting),
             ..search.clone()
         };
         let user_scenario = scenario.with_options(options);
@@ -189,6 +191,7 @@ impl SearchSpace {
     /// Adds the assumptions of the search and the findings of the set-up to the verdict.
     fn complete_verdict(&mut self, start: &SequenceBranch, set_up_scenario: &ParsedScenario) {
         let has_clients = !set_up_scenario.traffic.is_empty();
+        self.baseline_verdict.rule.only_expected = self.search.only_expected;
         self.note_assumptions(start, has_clients);
         self.note_never_placed(start);
         if !has_clients && !self.search.only_expected {
@@ -236,6 +239,11 @@ impl SearchSpace {
 
         self.baseline_verdict
             .note_never_placed(&start.run, &unplaced);
+        if self.search.only_expected {
+            let expectations = &self.user_scenario.expectations;
+            self.baseline_verdict
+                .abort_for_stranded(&start.run, &unplaced, expectations);
+        }
         self.never_placed = unplaced.iter().map(|it| it.name().to_owned()).collect();
     }
 

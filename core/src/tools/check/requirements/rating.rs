@@ -8,6 +8,7 @@ use crate::run::report::finding::{
     FindingDetail, FindingKind, FindingSeverity, RatedFinding, SwarmFinding, worst_first,
 };
 use crate::run::report::verdict::Verdict;
+use crate::run::report::verdict::failing::FindingGround;
 use crate::state::message::finding;
 
 /// Returns the findings in `seen` that are new or worse compared with the run without failures and
@@ -39,8 +40,8 @@ pub(crate) fn worst_of<'f>(seen: impl Iterator<Item = &'f SwarmFinding>) -> Vec<
 }
 
 /// Rates the findings of a search. `baseline` has the findings of the run without failures, and
-/// `worst` those of the other runs. A finding fails the search if it violates a requirement,
-/// reports lost data, or reports missing tasks in the baseline.
+/// `worst` those of the other runs. A finding is the search's own question if it violates a
+/// requirement, or reports missing tasks in the baseline.
 pub(crate) fn rate_findings(
     baseline: &[SwarmFinding],
     worst: &[&SwarmFinding],
@@ -118,7 +119,7 @@ fn rate_baseline_shortage(finding: &SwarmFinding) -> RatedFinding {
     RatedFinding::from(finding.clone())
         .with_kind_word(word)
         .with_former_rating(word, former)
-        .failing(true)
+        .on_ground(FindingGround::Question)
 }
 
 fn rate_without_requirement(finding: SwarmFinding) -> RatedFinding {
@@ -128,10 +129,7 @@ fn rate_without_requirement(finding: SwarmFinding) -> RatedFinding {
         Some(word) if finding.needs_slow_node => word,
         _ => finding.kind.as_str(),
     };
-    let fails = finding.kind == FindingKind::DataLeftBehind;
-    RatedFinding::from(finding)
-        .with_kind_word(word)
-        .failing(fails)
+    RatedFinding::from(finding).with_kind_word(word)
 }
 
 /// Whether `rated` has a finding of the same kind and subject that is at least as severe.

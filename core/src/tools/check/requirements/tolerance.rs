@@ -1,20 +1,35 @@
-//! Finds the expectations whose tolerance a search has not put at risk, because its failures were
-//! repaired too soon.
+//! Lets the failures of a search outlast every tolerance, and finds the expectations whose tolerance
+//! was not put at risk because the user has asked for an earlier repair.
 
 use super::requirement::MonitoredRequirement;
 use crate::base::collections::FlatSet;
-use crate::base::time::MINUTE;
+use crate::base::time::{DAY, MINUTE};
 use crate::base::units::Duration;
 use crate::run::report::verdict::Verdict;
-use crate::run::scenario::{Claim, Expectation, When};
+use crate::run::scenario::{Claim, Expectation, ParsedScenario, When};
 
 /// A claim may only become false once the managers have noticed a failure, which can take an
 /// election and a heartbeat timeout. This leaves time for both.
 const NOTICE_NS: u64 = 2 * MINUTE;
 
+/// How long a node is away, unless the user or a tolerance says otherwise.
+pub(crate) const LASTING_NS: u64 = MINUTE;
+/// With longer failures, a counterexample could have times that no scenario file can state.
+pub(crate) const LASTING_MAX_NS: u64 = 30 * DAY;
+
+/// Returns how long the failures of a search last that asks for `asked_ns`. The default grows to
+/// outlast the longest tolerance of a scenario, unless it `is_kept`.
+pub(crate) fn lasting_ns(scenario: &ParsedScenario, asked_ns: u64, is_kept: bool) -> u64 {
+    if is_kept || asked_ns != LASTING_NS {
+        return asked_ns;
+    }
+    let longest_ns = scenario.expectations.iter().filter_map(outlasting_ns).max();
+    longest_ns.map_or(asked_ns, |it| it.min(LASTING_MAX_NS))
+}
+
 /// Returns how long a failure has to last to exceed the tolerance of an expectation. None if the
 /// expectation has no tolerance.
-pub(crate) fn outlasting_ns(expectation: &Expectation) -> Option<u64> {
+fn outlasting_ns(expectation: &Expectation) -> Option<u64> {
     match (&expectation.claim, expectation.when) {
         (Claim::Tolerant(claim), When::Always { .. }) => {
             Some(claim.tolerance_ns.saturating_add(NOTICE_NS))

@@ -9,6 +9,7 @@ use crate::docker::cli::Failure;
 use crate::docker::compose::{self, ComposeError, FileUse, Purpose, StackText};
 use crate::run::report::document::FileLocation;
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
+use crate::run::report::verdict::failing::FindingGround;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{FailedLine, RunLimit, RunOptions, Simulation};
 use crate::shell::{absolute, directory, quoted};
@@ -171,7 +172,7 @@ impl LoneStack {
     }
 
     /// Returns the finding for a failed deployment. It is a mistake unless a placeholder or the
-    /// simulator may be to blame.
+    /// simulator may be to blame, in which case the stack is not checked.
     fn refusal(&self, failed_line: &FailedLine, options: &LintOptions) -> RatedFinding {
         let failed_line = failed_line.masked(&options.mask);
         let words: Vec<&str> = failed_line.error.split_whitespace().collect();
@@ -189,7 +190,9 @@ impl LoneStack {
                 remedy: None,
                 ..finding_of_stack(FindingKind::NotChecked, message)
             };
-            return RatedFinding::from(finding).failing(false).at(Some(place));
+            return RatedFinding::from(finding)
+                .on_ground(FindingGround::Seen)
+                .at(Some(place));
         }
 
         let is_mistake = failed_line.failure != Some(Failure::NotSimulated);
@@ -207,7 +210,7 @@ impl LoneStack {
         finding.remedy = help.map(|help| message::hint(&self.project.relative(&help)));
 
         RatedFinding::from(finding)
-            .failing(is_mistake)
+            .on_ground(FindingGround::Mistake)
             .at(Some(place))
     }
 
@@ -285,7 +288,9 @@ impl LoneStack {
         let error = format!("open {path}: no such file or directory");
         let mut finding = finding_of_stack(FindingKind::Refused, message::refused(&error));
         finding.remedy = Some(message::create_config());
-        RatedFinding::from(finding).failing(true).at(Some(place))
+        RatedFinding::from(finding)
+            .on_ground(FindingGround::Mistake)
+            .at(Some(place))
     }
 
     /// Deploys the stack to a swarm of its own. The error is the finding that says why it does not
@@ -295,7 +300,11 @@ impl LoneStack {
             let message = message::not_checked(&options.mask.text(&why));
             let finding = finding_of_stack(FindingKind::NotChecked, message);
             let place = self.place(&self.deployment().files[0], 1);
-            Box::new(RatedFinding::from(finding).at(Some(place)))
+            Box::new(
+                RatedFinding::from(finding)
+                    .on_ground(FindingGround::Seen)
+                    .at(Some(place)),
+            )
         })?;
 
         match &swarm.failures[0] {

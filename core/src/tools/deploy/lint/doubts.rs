@@ -7,10 +7,10 @@ use crate::manager::scheduler::tree::SpreadPreference;
 use crate::node::proxy::lacks_socket;
 use crate::run::report::finding::{FindingDetail, FindingKind, RatedFinding, SwarmFinding};
 use crate::state::context::Context;
-use crate::state::engine::{WellKnownImage, tag_version};
+use crate::state::engine::WellKnownImage;
 use crate::state::message::{Message, finding as message};
 use crate::state::model::Service;
-use crate::state::registry::{doubts, image_mistakes};
+use crate::state::registry::doubts;
 use crate::tools::advice::rehearse::unsaved_data;
 
 /// Returns the warnings for a stack that runs alone in `context`.
@@ -125,35 +125,4 @@ fn image_risks(context: &Context, service: &Service) -> Vec<SwarmFinding> {
         ));
     }
     findings
-}
-
-/// Whether a database that only lacks its password may start all the same.
-pub(super) fn may_need_no_password(service: &Service) -> bool {
-    let container = &service.spec.task.container;
-    if !image_mistakes(service.name(), container).is_empty() {
-        return false;
-    }
-
-    match WellKnownImage::of(container.origin()).map(|it| it.name) {
-        Some("postgres") => tag_version(container.origin()).is_some_and(|version| {
-            matches!(
-                version,
-                // The releases from before February 2020 only warn.
-                [..=8, ..]
-                    | [9, ..=3, _]
-                    | [9, 4, ..=25]
-                    | [9, 5, ..=20]
-                    | [9, 6, ..=16]
-                    | [10, ..=11, _]
-                    | [11, ..=6, _]
-                    | [12, ..=1, _]
-            )
-        }),
-        // MariaDB restores a backup from its folder of init scripts, with the passwords in it.
-        Some("mariadb") => container.mounts.iter().any(|mount| {
-            let below = mount.target.strip_prefix("/docker-entrypoint-initdb.d");
-            below.is_some_and(|it| matches!(it, "" | "/") || it.contains(".tar"))
-        }),
-        _ => false,
-    }
 }

@@ -7,7 +7,8 @@ use std::fmt::Write as _;
 use serde::Deserialize;
 
 use crate::run::report::finding::FindingKind;
-use crate::tools::deploy::project::lint_kinds::{MISTAKES, WARNINGS};
+use crate::run::report::verdict::failing::MISTAKES;
+use crate::tools::deploy::project::lint_kinds::WARNINGS;
 
 #[derive(Deserialize)]
 struct KindExample {

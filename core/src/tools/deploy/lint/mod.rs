@@ -1,7 +1,7 @@
 //! `swarmlab lint`: is there a mistake in these stack files?
 //!
 //! Each stack is deployed alone to a swarm that is generated for it (`deploy`), and nothing fails
-//! there. `rating` tells the mistakes among its findings from the warnings, and `ignores` reads the
+//! there. `rating` tells the mistakes among its findings from the warnings, and `ignores` checks the
 //! comments that accept one. `neighbours` finds what only several stacks show. `fixes` edits the
 //! files and lints them again, and `redeploy` deploys them over the running stack. `report` and
 //! `explain` write the text, and `view` has the findings for the playground. The rules about specs
@@ -69,7 +69,7 @@ pub struct LintReport {
     /// The files that the tested fixes change.
     #[serde(skip)]
     pub fixed_files: Vec<FixedFile>,
-    /// The number of stacks that pass although they could not be deployed.
+    /// The number of stacks that could not be deployed, unless that is reported as a mistake.
     #[serde(skip)]
     unchecked_count: usize,
     /// The lines of a `.swarmlab.yaml` that would state what was guessed about a folder.
@@ -130,8 +130,8 @@ impl StackProject {
             if !self.has_fixed_file(&stack.lone, &fixed_files) {
                 fixed_files.extend(test_fixes(stack, &mut findings, &options));
             }
-            let is_deployed = stack.swarm.is_ok();
-            if !is_deployed && !findings.iter().any(|it| it.fails) {
+            let is_refused = |it: &RatedFinding| it.kind == FindingKind::Refused && it.fails;
+            if stack.swarm.is_err() && !findings.iter().any(is_refused) {
                 unchecked_count += 1;
             }
             add_stack_findings(&mut verdict, stack, findings);
@@ -185,8 +185,9 @@ impl StackProject {
     /// Tidies the findings and assumptions of all stacks, and decides whether the verdict passes.
     fn conclude_lint(&self, verdict: &mut Verdict, options: &LintOptions) {
         remove_duplicates(&mut verdict.findings);
-        if let Some(severity) = options.fail_on {
-            fail_from(severity, &mut verdict.findings);
+        verdict.rule.fail_on = options.fail_on;
+        for finding in &mut verdict.findings {
+            finding.apply_rule(verdict.rule);
         }
         advise_without_scenario(verdict);
         verdict.fail(self.refusals().map(str::to_owned));
@@ -239,8 +240,9 @@ fn add_stack_findings(
     stack: &DeployedStack,
     mut findings: Vec<RatedFinding>,
 ) {
-    let unused_comments = ignores::unused(stack, &findings);
-    findings.extend(ignores::mark_accepted(&stack.lone, unused_comments));
+    let mut unused_comments = ignores::unused(stack, &findings);
+    stack.lone.project.accept_ignored(&mut unused_comments);
+    findings.extend(unused_comments);
     findings.order_by_key(|finding| finding.place.clone().map(|it| (it.file, it.line)));
 
     for finding in findings {
@@ -263,14 +265,6 @@ fn remove_duplicates(findings: &mut Vec<RatedFinding>) {
             finding.fails,
         ))
     });
-}
-
-/// Lets the findings of at least this severity fail, instead of the mistakes.
-fn fail_from(severity: FindingSeverity, findings: &mut [RatedFinding]) {
-    for finding in findings {
-        finding.fails =
-            finding.accepted.is_none() && !finding.kind.is_remark() && finding.severity >= severity;
-    }
 }
 
 /// Replaces the advice that needs a cluster or a scenario, since `lint` takes neither.

@@ -2,12 +2,12 @@
 //! leaves out.
 
 use super::deploy::{DeployedStack, LintSwarm};
+use super::doubts;
 use super::neighbours::CrossStackContext;
 use super::routes::SwarmRoutes;
-use super::{doubts, ignores};
 use crate::base::collections::FlatSet;
 use crate::docker::compose::StackText;
-use crate::node::proxy::{has_unread_providers, needs_manager};
+use crate::node::proxy::needs_manager;
 use crate::run::report::document::FileLocation;
 use crate::run::report::engine_bugs::refused_by_newest;
 use crate::run::report::finding::{
@@ -15,25 +15,22 @@ use crate::run::report::finding::{
 };
 use crate::run::report::problems::loops_of;
 use crate::run::report::routes::route_assumptions;
+use crate::run::report::verdict::failing::{FindingGround, MISTAKES};
 use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
-use crate::state::constraint::{Constraint, Operator};
 use crate::state::context::GapKind;
 use crate::state::message::{finding as message, risk};
 use crate::state::model::{Service, TaskState};
 use crate::swarm::Swarm;
-use crate::swarm::local_data::{has_local_data, may_have_local_data};
+use crate::swarm::local_data::has_local_data;
 use crate::tools::advice::rehearse::{
-    Risk, RiskKind, ends_with_engine, is_self_contained, may_be_one_off, may_lack_manager,
-    needs_single_writer, replicas, seems_shared,
+    Risk, RiskKind, ends_with_engine, host_path_of, is_mistake, is_self_contained,
+    may_lack_manager, names_machine, replicas, seems_shared, selects,
 };
-use crate::tools::deploy::project::lint_kinds::{MISTAKES, WARNINGS, deciding_keys};
+use crate::tools::deploy::project::lint_kinds::{WARNINGS, deciding_keys};
 use crate::tools::deploy::project::stack_edits::mounts_at;
 use crate::tools::deploy::project::{MISSING_FILE_PLACEHOLDER, StackReview};
-
-/// The folders of a container whose content an owner may well be willing to lose.
-const SCRATCH_FOLDERS: [&str; 5] = [".cache", "cache", "log", "logs", "tmp"];
 
 /// What `lint` has found in one stack.
 pub(super) struct RatedStack {
@@ -45,20 +42,15 @@ pub(super) struct RatedStack {
 impl DeployedStack {
     /// Rates the findings of the stack. If it does not run, the reason is the only one.
     pub(super) fn rate(&self, neighbourhood: CrossStackContext) -> RatedStack {
-        let RatedStack {
-            findings,
-            assumptions,
-        } = match &self.swarm {
+        let mut rated = match &self.swarm {
             Ok(deployed) => self.rate_running(deployed, neighbourhood),
             Err(refusal) => RatedStack {
                 findings: vec![RatedFinding::clone(refusal)],
                 assumptions: Vec::new(),
             },
         };
-        RatedStack {
-            findings: ignores::mark_accepted(&self.lone, findings),
-            assumptions,
-        }
+        self.lone.project.accept_ignored(&mut rated.findings);
+        rated
     }
 
     /// Rates what the specs, the tasks, the routes and the other stacks show about a running stack.
@@ -99,7 +91,7 @@ impl DeployedStack {
         let mut findings: Vec<RatedFinding> = observed
             .findings
             .into_iter()
-            .filter(|finding| !finding.is_intended() || finding.fails)
+            .filter(|finding| !finding.is_intended())
             .filter_map(|finding| rating.rate(finding))
             .collect();
         findings.extend(self.lone.missing_configs());
@@ -214,7 +206,12 @@ impl StackRating<'_> {
             for problem in observer.service_problems(service) {
                 if problem.kind.is_shortage() && self.is_real(&problem, service) {
                     let finding = RatedFinding::from(self.shortage(&problem, service));
-                    findings.push(finding.failing(self.is_certain(&problem, service)));
+                    findings.push(
+                        finding.on_ground_if(
+                            self.is_certain(&problem, service),
+                            FindingGround::Mistake,
+                        ),
+                    );
                 }
             }
 
@@ -312,14 +309,15 @@ impl StackRating<'_> {
             return None;
         }
 
-        finding.fails = self.is_mistake(&finding, service);
+        let is_mistake = self.is_mistake(&finding, service);
+        finding = finding.on_ground_if(is_mistake, FindingGround::Mistake);
 
         self.restate(&mut finding, service);
         if finding.kind == Kind::IgnoredKey {
             finding.place = self.place_of_ignored_key(service, &finding);
         }
 
-        if finding.fails {
+        if is_mistake {
             self.soften_if_conditional(&mut finding, service);
         }
         finding.text = finding.message.to_string().replace('\n', " / ");
@@ -328,31 +326,19 @@ impl StackRating<'_> {
 
     /// Whether a finding is a mistake, and not only a warning.
     fn is_mistake(&self, finding: &RatedFinding, service: &Service) -> bool {
-        // Shortages and routes were rated when the run showed them, and are not made stricter here.
-        let comes_from_run = finding.kind.is_shortage() || finding.kind == FindingKind::Route;
-        let is_tolerated_by_run = comes_from_run && !finding.fails;
-        MISTAKES.contains(&finding.kind)
-            && !is_tolerated_by_run
-            && !self.may_be_wanted(finding, service)
+        let has_made_up_path = finding.kind == FindingKind::HostData
+            && host_path_of(finding).is_some_and(|path| self.stack.lone.has_placeholder(path));
+        finding.ground != FindingGround::Excused
+            && !has_made_up_path
+            && is_mistake(&self.swarm().kernel, finding, service)
     }
 
-    /// Turns a mistake into a warning if it depends on an unset variable, or on a guess of how many
-    /// nodes have a label.
+    /// Turns a mistake into a warning if it depends on an unset variable.
     fn soften_if_conditional(&self, finding: &mut RatedFinding, service: &Service) {
         let unset = self.unset_variables(finding, service);
-        let is_about_data = matches!(
-            finding.kind,
-            FindingKind::LocalVolume | FindingKind::HostData
-        );
-        let has_guessed_label = self.stack.lone.project.has_generated_labels()
-            && selects(service, &["node.labels.", "engine.labels."]);
-
         if !unset.is_empty() {
             finding.message = message::for_lack_of(finding.message.clone(), &unset);
-            finding.fails = false;
-        } else if is_about_data && has_guessed_label {
-            finding.message = message::if_label_is_shared(finding.message.clone());
-            finding.fails = false;
+            finding.set_ground(FindingGround::Excused);
         }
     }
 
@@ -362,6 +348,8 @@ impl StackRating<'_> {
         use FindingKind as Kind;
 
         let name = service.name();
+        let is_conditional = is_mistake(&self.swarm().kernel, finding, service)
+            && self.review.has_guessed_label(service);
         let place = match (finding.kind, finding.detail.as_deref()) {
             (
                 Kind::LocalVolume,
@@ -375,6 +363,9 @@ impl StackRating<'_> {
                 } else {
                     message::leaves_volume(name, volume)
                 };
+                if is_conditional {
+                    finding.message = message::if_label_is_shared(finding.message.clone());
+                }
                 self.place_of_mount(service, target)
             }
             (Kind::BindMount, Some(FindingDetail::HostPath { path, target })) => {
@@ -436,35 +427,6 @@ impl StackRating<'_> {
         })
     }
 
-    /// Whether the owner may well want what a finding of one of the [`MISTAKES`] describes.
-    fn may_be_wanted(&self, finding: &RatedFinding, service: &Service) -> bool {
-        match finding.kind {
-            FindingKind::NeverRestarts => may_be_one_off(service),
-            FindingKind::NoNode => names_machine(service),
-            FindingKind::SharedData => finding.has_detail(&FindingDetail::AssumesSharedPath),
-            // The missing file may have a variable that moves the data into a mount.
-            FindingKind::NoVolume => {
-                may_have_local_data(&service.spec.task)
-                    && self.review.lacks_env_file(service.name())
-            }
-            FindingKind::Exits => doubts::may_need_no_password(service),
-            FindingKind::NeedsManager => has_unread_providers(&service.spec.task),
-            // Two tasks of an application may well share their uploads or their logs.
-            FindingKind::TwoWriters => {
-                !needs_single_writer(&self.review.simulation.swarm().kernel, service)
-            }
-            FindingKind::LocalVolume => {
-                // The members of a cluster, such as etcd's, each have their own copy of the data.
-                let has_copy_per_node =
-                    replicas(service) > Some(1) && service.spec.task.placement.max_replicas == 1;
-                has_copy_per_node || is_about_scratch_volume(finding)
-            }
-            FindingKind::HostData => host_path_of(finding)
-                .is_some_and(|path| seems_shared(path) || self.stack.lone.has_placeholder(path)),
-            _ => false,
-        }
-    }
-
     /// Returns the unset variables in the keys of a service from which a finding follows.
     fn unset_variables(&self, finding: &RatedFinding, service: &Service) -> Vec<String> {
         let keys = deciding_keys(finding.kind);
@@ -499,18 +461,6 @@ fn is_harmless_label(text: &StackText) -> bool {
         _ => return false,
     };
     key.contains(".middlewares.") || !key.is_empty() && !value.starts_with('$')
-}
-
-/// Whether a service has a constraint `KEY==VALUE` whose key begins with one of `keys`.
-fn selects(service: &Service, keys: &[&str]) -> bool {
-    let constraints = service.spec.task.placement.constraints.iter();
-    constraints
-        .flat_map(|text| Constraint::parse(text))
-        .filter(|constraint| constraint.operator() == Operator::Equal)
-        .any(|constraint| {
-            let key = constraint.key().to_ascii_lowercase();
-            keys.iter().any(|start| key.starts_with(start))
-        })
 }
 
 /// Returns the services in a restart loop, if nothing else keeps the simulation busy.
@@ -561,23 +511,4 @@ fn pinned_by_label(swarm: &Swarm) -> Vec<String> {
         .filter(|service| swarm.eligible_nodes(service).count() == 1)
         .map(|service| service.name().to_owned())
         .collect()
-}
-
-/// Whether a service asks for an ID or an address, which no generated node has.
-fn names_machine(service: &Service) -> bool {
-    selects(service, &["node.id", "node.ip"])
-}
-
-fn host_path_of(finding: &RatedFinding) -> Option<&str> {
-    match finding.detail.as_deref()? {
-        FindingDetail::HostPath { path, .. } => Some(path),
-        _ => None,
-    }
-}
-
-fn is_about_scratch_volume(finding: &RatedFinding) -> bool {
-    let Some(FindingDetail::Volume { target, .. }) = finding.detail.as_deref() else {
-        return false;
-    };
-    target.split('/').any(|it| SCRATCH_FOLDERS.contains(&it))
 }

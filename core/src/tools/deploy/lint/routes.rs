@@ -4,6 +4,7 @@ use super::deploy::LoneStack;
 use super::doubts::advised;
 use crate::node::proxy::ProxyView;
 use crate::run::report::finding::{FindingKind, FindingSubject, RatedFinding, SubjectKind};
+use crate::run::report::verdict::failing::FindingGround;
 use crate::state::model::Service;
 use crate::swarm::Swarm;
 use crate::tools::advice::rehearse::{UnservedRoute, belongs, dead_routes, running_traefiks};
@@ -71,7 +72,9 @@ impl StackRoutes {
     pub(super) fn keep_common(&mut self, other: &Self) {
         self.findings.retain_mut(|finding| {
             let twin = other.findings.iter().find(|it| it.id == finding.id);
-            finding.fails &= twin.is_some_and(|it| it.fails);
+            if twin.is_some_and(|it| !it.fails) {
+                finding.set_ground(FindingGround::Excused);
+            }
             twin.is_some()
         });
         self.unproxied.extend_from_slice(&other.unproxied);

@@ -5,6 +5,7 @@ use super::{Maintenance, NodeMaintenance};
 use crate::run::report::finding::{
     FindingKind, FindingSeverity, RatedFinding, ServiceProblem, SwarmFinding,
 };
+use crate::run::report::verdict::failing::FindingGround;
 use crate::state::message::finding;
 
 /// Adds the findings of a maintenance to its verdict: the `problems` at its end, the `events`
@@ -19,8 +20,8 @@ pub(super) fn judge(
     let findings = rated_findings(maintenance, problems, events);
     let findings = findings.into_iter().map(|finding| {
         // A task that briefly runs twice does not fail the maintenance.
-        let fails = finding.kind != FindingKind::RunsTwice && !finding.kind.is_remark();
-        finding.failing(fails)
+        let is_harm = finding.kind != FindingKind::RunsTwice;
+        finding.on_ground_if(is_harm, FindingGround::Question)
     });
 
     let Maintenance { nodes, verdict, .. } = maintenance;

@@ -3,12 +3,16 @@
 use super::document::{duration, listed};
 use super::judge::UNSEEN;
 use super::{DeploymentPlan, RiskKind, Shortfall, Unplaced, WATCH_NS};
+use crate::base::collections::FlatSet;
 use crate::run::report::document::Rating;
 use crate::run::report::finding::{FindingKind, OUTAGE_MIN_NS, RatedFinding};
+use crate::run::report::verdict::failing::FindingGround;
 use crate::state::model::TaskName;
 
 /// The maximum number of outages that are named with their length.
 const OUTAGES_SHOWN: usize = 3;
+/// A clause about more services or routes than this only counts them. The report names them.
+const NAME_COUNT_MAX: usize = 6;
 
 pub(super) fn rating(plan: &DeploymentPlan) -> Rating {
     if !plan.succeeds() {
@@ -160,6 +164,7 @@ fn problem_clauses(plan: &DeploymentPlan) -> Vec<String> {
     ));
 
     add_lasting_problems(&mut clauses, plan);
+    add_defects(&mut clauses, plan);
     add_outages(&mut clauses, plan);
 
     clauses.extend(clause(
@@ -197,7 +202,8 @@ fn add_lasting_problems(clauses: &mut Vec<String>, plan: &DeploymentPlan) {
 
     if gets_all_tasks(plan) {
         let broken = plan.routes.iter().filter(|it| it.stays_broken);
-        clauses.extend(clause(
+        clauses.extend(clause_about(
+            "routes",
             broken.map(|it| it.route.as_str()),
             "keeps failing requests",
             "keep failing requests",
@@ -206,6 +212,49 @@ fn add_lasting_problems(clauses: &mut Vec<String>, plan: &DeploymentPlan) {
 
     let outdated = short_services(plan, |it| it.running >= it.wanted);
     clauses.extend(clause(outdated, "is not updated", "are not updated"));
+}
+
+/// Adds the clauses for the defects that the deployment itself does not show.
+fn add_defects(clauses: &mut Vec<String>, plan: &DeploymentPlan) {
+    use FindingKind as Kind;
+
+    let failing = || plan.verdict.findings.iter().filter(|it| it.fails);
+    let mut add = |kinds: &[Kind], singular: &str, plural: &str| {
+        let names: FlatSet<&str> = failing()
+            .filter(|it| it.ground == FindingGround::Mistake && kinds.contains(&it.kind))
+            .map(|it| it.subject.name.as_str())
+            .collect();
+        clauses.extend(clause(names.into_iter(), singular, plural));
+    };
+    add(&[Kind::NoNode], "has no node", "have no node");
+    add(
+        &[Kind::LocalVolume, Kind::HostData, Kind::NoVolume],
+        "can lose its data",
+        "can lose their data",
+    );
+    add(
+        &[Kind::NeverRestarts],
+        "is never restarted",
+        "are never restarted",
+    );
+    add(
+        &[Kind::UpdateStuck],
+        "cannot be updated",
+        "cannot be updated",
+    );
+    add(
+        &[Kind::NeedsManager],
+        "may lack a manager",
+        "may lack a manager",
+    );
+
+    let bystanders =
+        failing().filter(|it| it.ground == FindingGround::Seen && it.kind.is_shortage());
+    clauses.extend(clause(
+        bystanders.map(|it| it.subject.name.as_str()),
+        "loses tasks",
+        "lose tasks",
+    ));
 }
 
 /// Returns the services with a matching shortfall, except those that only wait for their first
@@ -275,8 +324,19 @@ fn add_other_problems(clauses: &mut Vec<String>, plan: &DeploymentPlan) {
     ));
 }
 
-/// Joins names with the predicate that suits their number. Returns `None` without names.
+/// Joins the names of services with the predicate that suits their number. Returns `None` without
+/// names.
 fn clause<'n>(
+    names: impl Iterator<Item = &'n str>,
+    singular: &str,
+    plural: &str,
+) -> Option<String> {
+    clause_about("services", names, singular, plural)
+}
+
+/// Like [`clause`], for other `things`.
+fn clause_about<'n>(
+    things: &str,
     names: impl Iterator<Item = &'n str>,
     singular: &str,
     plural: &str,
@@ -286,6 +346,7 @@ fn clause<'n>(
     match names[..] {
         [] => None,
         [name] => Some(format!("{name} {singular}")),
+        _ if names.len() > NAME_COUNT_MAX => Some(format!("{} {things} {plural}", names.len())),
         _ => Some(format!("{} {plural}", listed(&names))),
     }
 }

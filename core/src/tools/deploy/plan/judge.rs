@@ -9,6 +9,7 @@ use crate::run::report::finding::{
     SwarmFinding,
 };
 use crate::run::report::verdict::AssumptionKind;
+use crate::run::report::verdict::failing::FindingGround;
 use crate::run::scenario::{Existing, ParsedScenario};
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
@@ -295,7 +296,7 @@ fn service_problem_findings(
         let shortfalls = service_problems.iter().filter(|it| !it.is_unplaced);
         for (index, problem) in shortfalls.enumerate() {
             let finding = RatedFinding::from(problem.finding())
-                .failing(true)
+                .on_ground(FindingGround::Question)
                 .with_former_rating("short", FindingSeverity::of_shortfall(problem.running));
             findings.push(if index == 0 {
                 finding.with_kind_word("short")
@@ -330,7 +331,7 @@ fn unplaced_finding(task: &Unplaced, problems: &[ServiceProblem]) -> RatedFindin
     RatedFinding::from(finding)
         .with_kind_word("unplaced")
         .with_former_rating("unplaced", former_severity)
-        .failing(!task.may_fit)
+        .on_ground_if(!task.may_fit, FindingGround::Question)
 }
 
 fn rate_observed(plan: &DeploymentPlan, finding: SwarmFinding) -> RatedFinding {
@@ -359,7 +360,7 @@ fn route_findings(plan: &DeploymentPlan, mask: &ValueMask) -> impl Iterator<Item
             None => finding::route_broken(route),
         };
         let finding = RatedFinding::from(SwarmFinding::new(FindingKind::Route, route, message));
-        Some(finding.failing(cut.is_some_and(|it| it.fails)))
+        Some(finding.on_ground_if(cut.is_some_and(|it| it.fails), FindingGround::Question))
     })
 }
 

@@ -57,6 +57,7 @@ use crate::run::report::document::FileLocation;
 use crate::run::report::finding::ServiceProblem;
 use crate::run::report::routes::RouteResult;
 use crate::run::report::verdict::Verdict;
+use crate::run::report::verdict::failing::FindingGround;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
 use crate::shell::{HostShells, quoted};
@@ -329,9 +330,16 @@ impl DeploymentPlan {
     }
 
     /// Whether the plan passes: docker accepts the deployment, the services get all their tasks,
-    /// and no other finding, such as a broken route, fails it.
+    /// and no other finding, such as a broken route or a defect, fails it.
     pub fn succeeds(&self) -> bool {
         self.verdict.passes
+    }
+
+    /// Whether docker would complete the deployment, and the stack would then run, whatever defects
+    /// it has.
+    pub fn would_run(&self) -> bool {
+        let mut findings = self.verdict.findings.iter();
+        self.verdict.error_count() == 0 && findings.all(|it| it.ground != FindingGround::Question)
     }
 }
 

@@ -16,7 +16,6 @@ use crate::shell::absolute;
 use crate::state::context::WorkloadsSchema;
 use crate::state::context::{SharedPaths, Workloads};
 use crate::state::engine::EngineRelease;
-use crate::tools::deploy::project::lint_kinds::reported_kinds;
 
 const EXAMPLE: &str = "{nodes: {managers: 1, workers: [{name: w1, labels: {disk: ssd}}]}, \
                        stacks: {shop: [shop.yml]}, environment: {TAG: v2}}";
@@ -61,7 +60,7 @@ pub struct ProjectFacts {
     #[serde(deserialize_with = "one_or_list")]
     #[cfg_attr(feature = "schema", schemars(with = "OneOrList<String>"))]
     pub exclude: Vec<String>,
-    /// The kinds of findings that `lint` ignores.
+    /// The kinds of findings that every command ignores.
     #[serde(deserialize_with = "one_or_list")]
     #[cfg_attr(feature = "schema", schemars(with = "OneOrList<FindingKind>"))]
     pub ignore: Vec<FindingKind>,
@@ -119,16 +118,6 @@ impl ProjectFacts {
                 "`workers` has no value, so the swarm has no workers; write a number or a list"
                     .to_owned(),
             );
-        }
-
-        for kind in &self.ignore {
-            if !reported_kinds().any(|it| it == *kind) {
-                warnings.push(format!(
-                    "`ignore` has no effect on {}, because only `lint` reads that key and never \
-                     reports this kind; other commands take `--accepted`",
-                    kind.as_str()
-                ));
-            }
         }
 
         for (name, files) in &self.stacks {

@@ -1,28 +1,8 @@
 //! The kinds of findings that `lint` reports, which a check and `.swarmlab.yaml` refer to as well.
 
 use crate::run::report::finding::FindingKind;
+use crate::run::report::verdict::failing::MISTAKES;
 
-/// The kinds that fail, unless `lint` finds that the owner may want what they describe.
-pub(in crate::tools::deploy) const MISTAKES: [FindingKind; 15] = {
-    use FindingKind as Kind;
-    [
-        Kind::Refused,
-        Kind::Short,
-        Kind::NoNode,
-        Kind::Loop,
-        Kind::RestartsUsedUp,
-        Kind::Exits,
-        Kind::NeverRestarts,
-        Kind::LocalVolume,
-        Kind::HostData,
-        Kind::NoVolume,
-        Kind::TwoWriters,
-        Kind::SharedData,
-        Kind::UpdateStuck,
-        Kind::Route,
-        Kind::NeedsManager,
-    ]
-};
 /// The kinds that only warn. All others are about a cluster or a failure, and so belong to other
 /// commands.
 pub(in crate::tools::deploy) const WARNINGS: [FindingKind; 20] = {

@@ -269,6 +269,14 @@ fn typed_placeholder(name: &str, text: &StackText, word: &str, number: usize) ->
         "delay" | "interval" | "monitor" | "start_period" | "stop_grace_period" | "timeout"
         | "window" => "30s".to_owned(),
         "memory" => "256M".to_owned(),
+        // Where docker takes only some words, its default stands in.
+        "order" => "stop-first".to_owned(),
+        "failure_action" => "pause".to_owned(),
+        "condition" => "any".to_owned(),
+        "endpoint_mode" => "vip".to_owned(),
+        "protocol" => "tcp".to_owned(),
+        "mode" if text.path.iter().any(|key| key == "deploy") => "replicated".to_owned(),
+        "mode" if text.path.iter().any(|key| key == "ports") => "ingress".to_owned(),
         // The variable begins the source or the target of a mount.
         "volumes" | "device" if before.is_empty() || before.ends_with(':') => {
             format!("/srv/{word}")

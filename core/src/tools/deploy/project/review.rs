@@ -3,7 +3,7 @@
 
 use super::StackProject;
 use super::cluster::large_machine;
-use crate::base::collections::{FlatMap, StableSort as _};
+use crate::base::collections::FlatMap;
 use crate::docker::compose::{self, Purpose, StackOutline};
 use crate::node::proxy::ProxyRoutes;
 use crate::run::report::document::{Document, DocumentPart, FileLocation, ListItem, Rating};
@@ -12,6 +12,7 @@ use crate::run::report::finding::{
     SwarmObserver,
 };
 use crate::run::report::verdict::brief::PartsForm;
+use crate::run::report::verdict::failing::FindingGround;
 use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{FailedLine, RunOptions, Simulation};
@@ -167,7 +168,17 @@ impl<'p> StackReview<'p> {
     /// Adds the findings that the service specs alone show to the result of `check` or `maintain`,
     /// and relates all findings to lines of the stack files.
     pub fn judge(&self, verdict: &mut Verdict, scenario: &ParsedScenario) {
-        verdict.add_findings(self.spec_findings(scenario));
+        let of_specs = self.spec_findings(scenario);
+        // The second writer that a failure causes has the same ID, and must not hide the mistake.
+        verdict.findings.retain(|seen| {
+            let mut mistakes = of_specs.iter().filter(|it| it.is_start_first_mistake());
+            seen.ground != FindingGround::Seen
+                || mistakes.all(|it| it.kind_and_subject() != seen.kind_and_subject())
+        });
+        verdict.add_findings(of_specs);
+        if !verdict.rule.only_expected {
+            verdict.add_findings(self.data_defects_outside_files(scenario));
+        }
         self.relate_to_files(verdict);
 
         // Without stack files or imported services, do not play down findings that follow from a
@@ -202,6 +213,24 @@ impl<'p> StackReview<'p> {
         findings
     }
 
+    /// Returns the databases of a scenario or an import whose specs lose or share their data. The
+    /// runs of a search show their other mistakes.
+    fn data_defects_outside_files(&self, scenario: &ParsedScenario) -> Vec<RatedFinding> {
+        if !self.project.stacks.is_empty() {
+            return Vec::new();
+        }
+
+        let mut findings = spec_findings(self.simulation.swarm(), scenario, &|_| true);
+        findings.retain(|finding| {
+            finding.ground == FindingGround::Mistake
+                && matches!(
+                    finding.kind,
+                    FindingKind::NoVolume | FindingKind::SharedData
+                )
+        });
+        findings
+    }
+
     /// Finds the services of some stacks for which the generated nodes had to be unusually large.
     pub(super) fn large_machines(&self, selects_stack: &dyn Fn(&str) -> bool) -> Vec<RatedFinding> {
         if !self.project.has_fitted_nodes() {
@@ -225,10 +254,8 @@ impl<'p> StackReview<'p> {
         for finding in &mut verdict.findings {
             self.mark_finding(finding);
         }
-        verdict
-            .findings
-            .order_by_key(|it| std::cmp::Reverse(it.severity));
-        verdict.update_result();
+        self.project.accept_ignored(&mut verdict.findings);
+        verdict.apply_rule();
 
         let one_offs: Vec<String> = verdict
             .findings
@@ -249,13 +276,14 @@ impl<'p> StackReview<'p> {
     /// Drops the findings that only stem from a generated cluster, a missing env file or a limit of
     /// the simulator.
     fn drop_artificial_findings(&self, verdict: &mut Verdict) {
-        let stems_from_setup = |finding: &RatedFinding| match finding.kind {
-            FindingKind::Exits => self.lacks_env_file(&finding.subject.name),
-            kind => self.project.has_fitted_node_count() && OF_CLUSTER.contains(&kind),
+        let stems_from_setup = |finding: &RatedFinding| {
+            if finding.has_detail(&FindingDetail::MissingVariable) {
+                return self.lacks_env_file(&finding.subject.name);
+            }
+            let is_of_cluster = OF_CLUSTER.contains(&finding.kind) && !finding.fails;
+            is_of_cluster && self.project.has_fitted_node_count()
         };
-        verdict
-            .findings
-            .retain(|finding| finding.fails || !stems_from_setup(finding));
+        verdict.findings.retain(|it| !stems_from_setup(it));
 
         // Drop outages and missing replicas of services whose tasks only end because they cannot be
         // simulated. The report already says that they are not simulated.
@@ -282,10 +310,13 @@ impl<'p> StackReview<'p> {
         };
         adapt_remedy(finding, self.simulation.swarm(), service);
         if finding.kind == FindingKind::Route && self.may_deploy_with_other_labels(service) {
-            finding.fails = false;
+            finding.set_ground(FindingGround::Excused);
         }
         self.mark_if_intended(finding, service);
         self.restore_relative_paths(finding, service);
+        if finding.ground == FindingGround::Mistake {
+            self.excuse_if_guessed(finding, service);
+        }
     }
 
     /// Sets the place and the review of a finding. Blames the first of its `services` that runs on
@@ -354,7 +385,7 @@ impl<'p> StackReview<'p> {
     }
 
     /// Returns the items or entries under a key of a service, from all its files.
-    fn written_items(&self, service: &Service, keys: &[&str]) -> Vec<String> {
+    pub(super) fn written_items(&self, service: &Service, keys: &[&str]) -> Vec<String> {
         let Some(WrittenService { name, stack }) = self.services.get(service.name()) else {
             return Vec::new();
         };
@@ -370,7 +401,7 @@ impl<'p> StackReview<'p> {
     }
 
     /// Whether a text of the stack files names a variable that is not set.
-    fn has_unset_variable(&self, text: &str) -> bool {
+    pub(super) fn has_unset_variable(&self, text: &str) -> bool {
         let mut unset = self
             .assumed
             .iter()
@@ -379,17 +410,17 @@ impl<'p> StackReview<'p> {
         unset.any(|name| text.contains(&format!("${name}")) || text.contains(&format!("${{{name}")))
     }
 
-    /// Marks a finding as intended if the stack files ask for the behaviour. The finding of a
-    /// one-off task also stops failing, and that of a password from the shell gets other advice.
+    /// Marks a finding as intended if the stack files ask for the behaviour. That excuses the
+    /// finding of a one-off task, and that of a password from the shell.
     fn mark_if_intended(&self, finding: &mut RatedFinding, service: &Service) {
         if presumes_lasting_task(finding.kind) && self.is_working_one_off(service) {
+            finding.set_ground(FindingGround::Excused);
             finding.severity = FindingSeverity::Low;
-            finding.fails = false;
             finding.remedy = None;
-        } else if finding.kind == FindingKind::Exits
-            && !finding.fails
+        } else if finding.has_detail(&FindingDetail::MissingVariable)
             && let Some(variable) = self.password_from_shell(service)
         {
+            finding.set_ground(FindingGround::Excused);
             finding.remedy = Some(message::export_value(&variable));
         } else {
             return;

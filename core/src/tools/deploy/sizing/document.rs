@@ -9,6 +9,7 @@ use crate::docker::cli::print::binary_size;
 use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, Table, TestCase};
 use crate::run::report::finding::{RatedFinding, untested};
 use crate::run::report::rooms::NodeCapacity;
+use crate::run::report::verdict::failing::FindingGround;
 use crate::state::message::listed;
 use crate::state::model::TaskName;
 
@@ -126,9 +127,15 @@ fn size_sentence(sizing: &Sizing) -> String {
     }
 }
 
-/// Returns the needed size, followed by a sentence on what no number of workers fixes.
+/// Returns the needed size, followed by a sentence on a mistake, or else on what no number of
+/// workers fixes.
 fn headline(sizing: &Sizing) -> String {
     let answer = size_sentence(sizing);
+    let mut findings = sizing.verdict.findings.iter();
+    if let Some(mistake) = findings.find(|it| it.fails && it.ground == FindingGround::Mistake) {
+        return format!("{answer} But {}.", mistake.text);
+    }
+
     let obstacles = &sizing.unavoidable;
     if obstacles.is_empty() {
         return answer;

@@ -24,6 +24,7 @@ pub(crate) use document::folded_parts;
 use crate::base::diagnostic::Diagnostics;
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
 use crate::run::report::rooms::NodeCapacity;
+use crate::run::report::verdict::failing::FindingGround;
 use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
@@ -178,7 +179,9 @@ impl Sizing {
         };
         let too_small = message.map(|message| {
             let rated = RatedFinding::from(SwarmFinding::new(FindingKind::TooSmall, "", message));
-            rated.with_id("too-small", "cluster").failing(true)
+            rated
+                .with_id("too-small", "cluster")
+                .on_ground(FindingGround::Question)
         });
 
         self.verdict
@@ -236,12 +239,11 @@ pub(crate) fn size_and_deploy(
     Ok((sizing.with_findings(findings), trial.simulation))
 }
 
-/// Returns the findings about specs. They have no bearing on the size, so none of them fails.
+/// Returns the findings about specs. They have no bearing on the size, so only mistakes fail.
 fn spec_warnings(simulation: &Simulation, scenario: &ParsedScenario) -> Vec<RatedFinding> {
     spec_findings(simulation.swarm(), scenario, &|_| true)
         .into_iter()
         .filter(|it| it.kind.is_of_specs())
-        .map(|it| it.failing(false))
         .collect()
 }
 

@@ -14,6 +14,7 @@ use crate::run::report::finding::{
 };
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::report::stalls::{self, StallKind};
+use crate::run::report::verdict::failing::FindingGround;
 use crate::run::scenario::{Action, ParsedScenario, Step};
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::shell::HostShells;
@@ -376,13 +377,15 @@ fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, Rated
 fn rated_as_unplaced(finding: SwarmFinding) -> RatedFinding {
     RatedFinding::from(finding)
         .with_kind_word("unplaced")
-        .failing(true)
+        .on_ground(FindingGround::Question)
         .with_former_rating("unplaced", FindingSeverity::High)
 }
 
 /// Gives a finding the word `loss` in its ID, and notes its rating in version 0.2.
 fn rated_as_loss(finding: SwarmFinding) -> RatedFinding {
+    // The service is bound to the lost node, and has its tasks again when that is back.
     RatedFinding::from(finding)
+        .on_ground(FindingGround::Excused)
         .with_kind_word("loss")
         .with_former_rating("loss", FindingSeverity::Medium)
 }

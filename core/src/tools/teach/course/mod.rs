@@ -35,8 +35,8 @@ pub(crate) use account::AccountEntry;
 pub use exercise::Exercise;
 pub use inventory::GoalSubject;
 pub use proof::{LANGUAGES, LessonReport};
-pub use view::LessonView;
 pub(crate) use view::GoalView;
+pub use view::LessonView;
 #[cfg(feature = "schema")]
 pub(crate) use view::Prediction;
 

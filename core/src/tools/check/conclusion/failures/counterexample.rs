@@ -103,29 +103,8 @@ impl Findings {
     /// breaks a requirement.
     pub(crate) fn scenario_reproducing(&self, finding: &RatedFinding) -> Option<ParsedScenario> {
         let mut origins = self.origins.iter();
-        match origins.find(|it| it.reported.message == finding.message) {
-            Some(origin) => Some(self.scenario_with(origin.run, &origin.observed)),
-            None if finding.only_warns => {
-                let mut requirements = self.check.requirements.iter();
-                let index = requirements.position(|it| it.requirement.is_reported_as(finding))?;
-                self.kept_for_warning(index)
-            }
-            None => None,
-        }
-    }
-
-    /// Returns a scenario that breaks the requirement with this index, if the verdict has a warning
-    /// about that.
-    pub(crate) fn kept_for_warning(&self, requirement: usize) -> Option<ParsedScenario> {
-        self.kept_of_case(*self.warned_cases.get(&requirement)?, requirement)
-    }
-
-    /// Returns a scenario that repeats the first run of a case which breaks a requirement.
-    fn kept_of_case(&self, case: usize, requirement: usize) -> Option<ParsedScenario> {
-        let mut runner = CaseRunner::new(&self.check, CheckPlayer::default(), None);
-        let recipe = runner.first_violating_run(&self.check.cases[case], requirement)?;
-        let recipe = recipe.reduced(&mut runner, requirement);
-        Some(self.scenario_of(&recipe, requirement))
+        let origin = origins.find(|it| it.reported.message == finding.message)?;
+        Some(self.scenario_with(origin.run, &origin.observed))
     }
 
     /// Returns a scenario that repeats the run of a case in which a finding has this message.
@@ -158,7 +137,6 @@ impl Findings {
                 scenario.steps.order_by_key(|step| step.at);
                 Some(scenario)
             }
-            HarmSource::Warning { case, requirement } => self.kept_of_case(*case, *requirement),
         }
     }
 

@@ -51,7 +51,7 @@ impl Findings {
 
     /// Says which failures were tried, so that a report states what it covers.
     pub(crate) fn bounds(&self) -> String {
-        let failures = self.check.failing_cases().iter().flat_map(|it| &it.faults);
+        let failures = self.check.main_cases().iter().flat_map(|it| &it.faults);
         let kinds: FlatSet<Kind> = failures.map(|it| it.mishap.kind).collect();
 
         let mut sentences = Vec::new();
@@ -145,13 +145,9 @@ impl Findings {
     fn requirement_result(&self, index: usize) -> RequirementResult<'_> {
         let finding = &self.promises[index];
         let rows = finding.rows().into_iter();
-        let mut details: Vec<String> = rows
+        let details: Vec<String> = rows
             .map(|row| format!("{}: {} ({})", row.what, row.cost, row.when))
             .collect();
-        let findings = self.verdict.findings.iter();
-        let warnings = findings.filter(|it| it.needs_reboot && it.only_warns);
-        let violations = warnings.filter(|it| finding.promise.is_violated_by(it));
-        details.extend(violations.map(|it| it.text.clone()));
 
         RequirementResult {
             requirement: &finding.promise,

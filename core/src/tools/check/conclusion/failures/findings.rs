@@ -3,14 +3,12 @@
 use std::cell::OnceCell;
 use std::cmp::Reverse;
 use std::fmt;
-use std::ops::Range;
 
 use serde::Serialize;
 
 use super::document::document;
 use super::odds::{FailureSetIndex, FailureSetOrigin, WayOdds};
 use super::remedy::CheckRemedy;
-use super::warnings;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::units::Duration;
 use crate::run::report::document::text;
@@ -72,8 +70,8 @@ pub struct Findings {
     /// What becomes of each service. Absent if only the scenario's expectations count.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub table: Option<ServiceTable>,
-    /// The number of runs in which a node has rebooted. `runs` does not count those that only
-    /// warn.
+    /// The number of runs in which a node has rebooted. `runs` counts them only if the search
+    /// lacks some of the usual kinds of failures.
     pub reboot_count: usize,
     /// Whether the check passes, with its findings and assumptions.
     pub verdict: Verdict,
@@ -84,9 +82,6 @@ pub struct Findings {
     pub(crate) origins: Vec<FindingOrigin>,
     #[serde(skip)]
     pub(crate) failure_set_origins: FlatMap<FailureSetIndex, FailureSetOrigin>,
-    /// For each requirement that a warning is about, the index of its worst case.
-    #[serde(skip)]
-    pub(crate) warned_cases: FlatMap<usize, usize>,
 }
 
 /// A requirement and the faults that violate it.
@@ -122,19 +117,13 @@ pub struct Way {
     pub worst: Case,
 }
 
-/// Returns the worst finding of each kind and subject over the cases with these indexes, with the
-/// failures that led to it.
-pub(super) fn worst_findings(
-    check: &Check,
-    results: &[CaseResult],
-    cases: Range<usize>,
-) -> Vec<FindingOrigin> {
-    // An origin names its case by the index among all.
-    let mut runs: Vec<&[SwarmFinding]> = vec![&[]; cases.end];
-    for index in cases {
-        runs[index] = results[index].findings.as_deref().unwrap_or_default();
-    }
-
+/// Returns the worst finding of each kind and subject over all runs, with the failures that led to
+/// it.
+fn worst_findings(check: &Check, results: &[CaseResult]) -> Vec<FindingOrigin> {
+    let runs: Vec<_> = results
+        .iter()
+        .map(|it| it.findings.as_deref().unwrap_or_default())
+        .collect();
     let rank = |run: usize, finding: &SwarmFinding| {
         let is_relevant = |requirement: usize| {
             let monitored = check.requirements.get(requirement);
@@ -195,7 +184,7 @@ impl CaseRarity {
 /// How many runs have no fault, how many have one, and so on.
 fn runs_by_fault_count(check: &Check) -> Vec<usize> {
     let mut runs = Vec::new();
-    for case in check.failing_cases() {
+    for case in check.main_cases() {
         runs.resize(runs.len().max(case.faults.len() + 1), 0);
         runs[case.faults.len()] += 1;
     }
@@ -427,7 +416,7 @@ fn mark_harm_of_reboots(
             .clone()
             .any(|it| it.is_like(reported) && it.severity >= reported.severity);
         for finding in &mut verdict.findings {
-            if finding.fails && finding.message == reported.message {
+            if finding.message == reported.message {
                 finding.needs_reboot = needs_reboot;
             }
         }
@@ -495,12 +484,12 @@ fn note_limits_of_search(
     // `runs` is indexed by the number of faults. After an interruption, a higher `--runs` would
     // be the wrong advice.
     if let Some(&tried) = runs.get(1)
-        && tried < check.failing_single_count()
+        && tried < check.main_single_count()
         && !is_interrupted
     {
         verdict.cut_short.push(format!(
             "only {tried} of {} single failures were tried, so raise `--runs` to try more",
-            check.failing_single_count()
+            check.main_single_count()
         ));
     }
 
@@ -546,9 +535,8 @@ impl Findings {
     /// Evaluates the `results` of the cases of a check. `missing` is the number of runs that an
     /// interruption has left unplayed. Odds and remedies need further runs, and are left empty.
     pub(crate) fn new(check: Check, all_results: &[CaseResult], missing: usize) -> Self {
-        // The cases that only warn test no requirement.
-        let results = &all_results[..check.failing_cases().len()];
-        let (promises, failure_set_origins) = by_requirement(&check, results);
+        let results = &all_results[..check.main_cases().len()];
+        let (promises, failure_set_origins) = by_requirement(&check, all_results);
         let problems = check
             .problems
             .iter()
@@ -556,16 +544,14 @@ impl Findings {
             .cloned()
             .collect();
         let runs = runs_by_fault_count(&check);
-        let mut origins = worst_findings(&check, results, 0..results.len());
+        let origins = worst_findings(&check, all_results);
         let evidence = evidence_by_requirement(&check, &promises, results, missing);
 
         // Extend the verdict on the run without faults. The certainty comes last, because it
         // depends on the rated findings, and on whether a note has marked the verdict as aborted.
         let mut verdict = check.baseline_verdict.clone();
         rate_violations(&mut verdict, &check, &promises, &origins);
-        mark_harm_of_reboots(&mut verdict, &check, &origins, results);
-        let warned = warnings::add(&mut verdict, &check, all_results);
-        origins.extend(warned.findings);
+        mark_harm_of_reboots(&mut verdict, &check, &origins, all_results);
         note_untested_requirements(&mut verdict, &check, &promises, results, missing);
         note_limits_of_search(&mut verdict, &check, &runs, results, missing);
         coverage::assign_certainty(
@@ -578,7 +564,7 @@ impl Findings {
             schema_version: SCHEMA_VERSION,
             runs,
             missing,
-            single_count: check.failing_single_count(),
+            single_count: check.main_single_count(),
             lasting_ns: check.search.lasting_ns,
             problems,
             promises,
@@ -591,7 +577,6 @@ impl Findings {
             check,
             origins,
             failure_set_origins,
-            warned_cases: warned.cases,
         };
         findings.table = ServiceTable::new(&findings, all_results);
         findings

@@ -7,4 +7,3 @@ pub(crate) mod findings;
 pub(crate) mod odds;
 pub(crate) mod remedy;
 pub(crate) mod summary;
-mod warnings;

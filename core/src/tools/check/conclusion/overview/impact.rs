@@ -140,7 +140,7 @@ pub(crate) fn findings_to_fix<'v>(
     // Nothing helps against a slow worker.
     findings.retain(|finding| {
         let has_remedy = !finding.needs_slow_node || finding.needs_hung_manager;
-        has_remedy && !finding.is_intended() && !finding.is_only_from_lint()
+        has_remedy && !finding.is_intended() && !finding.is_only_from_lint
     });
     findings.order_by_key(|finding| {
         (

@@ -165,8 +165,6 @@ pub(crate) enum HarmSource {
     Violation(FailureSetIndex),
     /// The worst run of a set of failures, played again without their repair.
     Unrepaired(FailureSetIndex),
-    /// A run of a case that only warns violates a requirement. Both are indexes.
-    Warning { case: usize, requirement: usize },
 }
 
 impl ServiceHarm {

@@ -85,7 +85,6 @@ impl ServiceTable {
         tally.add_baseline(baseline);
         tally.add_cases(results);
         tally.add_violations(findings);
-        tally.add_warned_violations(results);
         tally.note_struck_services();
         Some(tally.into_table(findings))
     }
@@ -314,29 +313,6 @@ impl<'t> TableTally<'t> {
                         harm: ServiceHarm::Down,
                         down_ns: failure_set.cost.size,
                         source: Some(HarmSource::Violation(index)),
-                    });
-                }
-            }
-        }
-    }
-
-    /// Like [`Self::add_violations`], for the cases that only warn.
-    fn add_warned_violations(&mut self, results: &[CaseResult]) {
-        let check = self.check;
-        for (case, result) in results.iter().enumerate() {
-            for &(requirement, ref cost) in &result.warned {
-                let Requirement::Served { service } = &check.requirements[requirement].requirement
-                else {
-                    continue;
-                };
-
-                let cell = self.cell(service, ColumnGroup::of_case(&check.cases[case]));
-                let has_outage = cell.worst.as_ref().is_some_and(|it| it.harm.is_outage());
-                if cost.size > 0 && !has_outage {
-                    cell.add(Observation {
-                        harm: ServiceHarm::Down,
-                        down_ns: cost.size,
-                        source: Some(HarmSource::Warning { case, requirement }),
                     });
                 }
             }

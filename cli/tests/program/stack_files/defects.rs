@@ -1,0 +1,225 @@
+//! A command fails for each defect that it sees, and for what it could not decide.
+
+use proptest::prelude::*;
+use serde_json::Value;
+
+use super::projects::Project;
+use crate::remedies::advice::service;
+
+const CHECK: &str = "check --runs 30 --no-remedies";
+const GATES: [&str; 4] = [
+    CHECK,
+    "plan --no-remedies",
+    "maintain --no-remedies",
+    "size",
+];
+const PINNED: &str = "placement: {constraints: [node.hostname==worker1]}";
+const POSTGRES: &str = "image: 'postgres:16', volumes: ['data:/var/lib/postgresql/data']";
+const PASSWORD: &str = "environment: {POSTGRES_PASSWORD_FILE: /run/secrets/key}";
+
+fn stack_file(services: &str) -> String {
+    format!("services: {{{services}}}\nvolumes: {{data: {{}}}}\n")
+}
+
+fn stack(services: &str) -> Project {
+    Project::of(&[("s.yml", &stack_file(services))])
+}
+
+/// Returns the findings that fail a command.
+fn failing(project: &Project, line: &str) -> Vec<Value> {
+    let report = project.json(line);
+    let findings = report["verdict"]["findings"].as_array();
+    let mut findings = findings.cloned().unwrap_or_default();
+    findings.retain(|finding| finding["fails"] == true);
+    findings
+}
+
+fn fails_for(project: &Project, line: &str, kind: &str) -> bool {
+    failing(project, line).iter().any(|it| it["kind"] == kind)
+}
+
+#[test]
+fn every_command_fails_for_a_database_without_a_volume_or_a_password() {
+    let no_volume = stack("db: {image: 'mongo:7', deploy: {mode: global}}");
+    let no_password = stack(&format!("db: {{{POSTGRES}, deploy: {{{PINNED}}}}}"));
+    for command in GATES.into_iter().chain(["lint"]) {
+        let line = format!("{command} s.yml");
+        assert!(fails_for(&no_volume, &line, "no-volume"), "{line}");
+        assert!(fails_for(&no_password, &line, "exits"), "{line}");
+
+        let by_severity = format!("{line} --fail-on high");
+        assert!(fails_for(&no_volume, &by_severity, "no-volume"), "{line}");
+    }
+}
+
+#[test]
+fn a_comment_accepts_a_defect_in_every_command() {
+    let text = "services:\n  db:  # swarmlab: ignore no-volume it only has test data\n    \
+                image: mongo:7\n    deploy: {mode: global}\n";
+    let project = Project::of(&[("s.yml", text)]);
+    for command in GATES.into_iter().chain(["lint"]) {
+        for options in ["", " --fail-on low"] {
+            let line = format!("{command} s.yml{options}");
+            assert!(!fails_for(&project, &line, "no-volume"), "{line}");
+        }
+    }
+}
+
+#[test]
+fn a_password_from_the_shell_and_a_cache_without_a_volume_are_risks() {
+    let project = stack(&format!(
+        "cache: {{image: 'redis:7'}}, db: {{{POSTGRES}, deploy: {{{PINNED}}}, \
+         environment: {{POSTGRES_PASSWORD: '${{SHOP_UNSET}}'}}}}"
+    ));
+    for command in ["lint", "plan"] {
+        let (report, code) = project.run(&format!("{command} s.yml"));
+        assert_eq!(code, Some(0), "{report}");
+    }
+}
+
+#[test]
+fn a_plan_fails_if_it_moves_a_database_away_from_its_data() {
+    let old = stack_file(&format!(
+        "db: {{{POSTGRES}, {PASSWORD}, deploy: {{{PINNED}}}}}"
+    ));
+    let cluster = "cluster: {managers: 1, workers: 2}
+steps: [{run: docker stack deploy -d -c old.yml shop}]";
+    let project = Project::of(&[
+        ("old.yml", &old),
+        ("new.yml", &old.replace("worker1", "worker2")),
+        ("cluster.yaml", cluster),
+    ]);
+
+    let plan = |file: &str| format!("plan {file} --name shop --against cluster.yaml");
+    assert_eq!(project.run(&plan("old.yml")).1, Some(0));
+    assert!(fails_for(&project, &plan("new.yml"), "data-left-behind"));
+}
+
+#[test]
+fn an_accepted_trade_off_does_not_cover_a_later_mistake() {
+    let with_order = |order: &str| {
+        let deploy = format!("deploy: {{{PINNED}, update_config: {{order: {order}}}}}");
+        stack_file(&format!("db: {{{POSTGRES}, {PASSWORD}, {deploy}}}"))
+    };
+    let project = Project::of(&[("s.yml", &with_order("stop-first"))]);
+    let gate = "check s.yml --runs 200 --no-remedies --accepted accepted.yml --fail-on high";
+    project.run(&format!("{gate} --write-accepted known"));
+    assert_eq!(project.run(gate).1, Some(0));
+
+    std::fs::write(project.0.path().join("s.yml"), with_order("start-first")).expect("a file");
+    assert!(fails_for(&project, gate, "two-writers"));
+
+    project.run(&format!("{gate} --write-accepted known"));
+    assert_eq!(project.run(gate).1, Some(0));
+}
+
+#[test]
+fn the_fix_that_pins_a_database_also_ends_its_start_first() {
+    let project = stack(&format!(
+        "db: {{{POSTGRES}, {PASSWORD}, healthcheck: {{test: pg_isready, interval: 10s}}, \
+         deploy: {{update_config: {{order: start-first}}}}}}"
+    ));
+    let report = project.words("check s.yml --runs 200");
+    assert!(
+        report.contains(
+            "Pin db to the node that has its data, and update db in the order stop-first."
+        ),
+        "{report}"
+    );
+    assert!(
+        !report.contains("Cost: during an update, two tasks"),
+        "{report}"
+    );
+}
+
+#[test]
+fn an_update_that_hangs_does_not_rule_out_the_fix_for_restarts() {
+    let project = stack(
+        "edge: {image: nginx, ports: [{target: 80, published: 80, mode: host}], deploy: {mode: global, \
+         update_config: {order: start-first}, restart_policy: {condition: on-failure}}}",
+    );
+    let report = project.words("check s.yml --runs 100");
+    assert!(report.contains("condition: \"any\""), "{report}");
+}
+
+#[test]
+fn an_entry_with_the_severity_of_a_risk_covers_the_defect() {
+    let project = Project::of(&[
+        ("s.yml", &stack_file("db: {image: 'mongo:7'}")),
+        (
+            "accepted.yml",
+            "- {id: no-volume/s_db, severity: medium, reason: a demo}",
+        ),
+    ]);
+    assert!(fails_for(&project, "plan s.yml", "no-volume"));
+    let (report, code) = project.run("plan s.yml --accepted accepted.yml");
+    assert_eq!(code, Some(0), "{report}");
+}
+
+#[test]
+fn lint_goes_on_with_a_placeholder_and_fails_if_it_cannot() {
+    let unset_order = "web: {image: a, deploy: {update_config: {order: '${SHOP_UNSET}'}}}";
+    let project = stack(&format!("db: {{image: 'mongo:7'}}, {unset_order}"));
+    assert!(fails_for(&project, "lint s.yml", "no-volume"));
+
+    let project = stack("web: {image: a, networks: ['${SHOP_UNSET}']}");
+    for line in ["lint s.yml", "lint s.yml --fail-on critical"] {
+        assert!(fails_for(&project, line, "not-checked"), "{line}");
+    }
+}
+
+#[test]
+fn failures_outlast_a_tolerance_unless_their_length_is_given() {
+    let scenario = "cluster: {managers: [{name: m, availability: drain}], workers: 2}
+steps: [{run: docker service create -d --name api --constraint node.hostname==worker1 nginx}]
+expect: [{always: {from: 10s}, service: api, serving: {at_least: 1}, tolerate: 5m}]";
+    let project = Project::of(&[("s.yaml", scenario)]);
+    for depth in ["", " --depth 1"] {
+        let line = format!("check s.yaml -q --only-expected --runs 60{depth}");
+        assert_eq!(project.run(&line).1, Some(1), "{line}");
+        assert_eq!(project.run(&format!("{line} --lasting 1m")).1, Some(0));
+    }
+}
+
+#[test]
+fn a_check_is_not_decided_for_a_service_that_never_ran() {
+    let scenario = "cluster: {managers: 1, workers: 2}
+steps: [{run: docker service create -d --name web --constraint node.labels.znoe==a nginx}]
+expect: [{always: {from: 5s}, service: web, per: node, serving: {at_most: 1}}]";
+    let project = Project::of(&[("s.yaml", scenario)]);
+    for depth in ["", " --depth 1"] {
+        let line = format!("check s.yaml --only-expected --runs 30{depth}");
+        assert!(project.words(&line).contains("is not decided"), "{line}");
+        assert_eq!(project.run(&line).1, Some(1), "{line}");
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        failure_persistence: None,
+        max_shrink_iters: 0,
+        ..ProptestConfig::with_cases(crate::law_case_count(12))
+    })]
+
+    #[test]
+    fn a_command_fails_exactly_if_its_report_has_a_cross(a in service(81), b in service(82)) {
+        let project = stack(&format!("one: {a}, two: {b}"));
+        for command in GATES {
+            let (report, code) = project.run(&format!("{command} s.yml"));
+            prop_assert_eq!(code == Some(1), report.contains('✗'), "{}: {}", command, report);
+        }
+    }
+
+    #[test]
+    fn check_and_plan_fail_for_each_mistake_of_lint(a in service(81), b in service(82)) {
+        let project = stack(&format!("one: {a}, two: {b}"));
+        let mistakes = failing(&project, "lint s.yml");
+        for command in &GATES[..2] {
+            let findings = failing(&project, &format!("{command} s.yml"));
+            for mistake in &mistakes {
+                let is_reported = findings.iter().any(|it| it["subject"] == mistake["subject"]);
+                prop_assert!(is_reported, "{}: {}\n{}\n{}", command, mistake["id"], a, b);
+            }
+        }
+    }
+}
