@@ -19,7 +19,6 @@ use swarmlab_core::internal::project::conclude_reviewed;
 use swarmlab_core::internal::sweep::{self, Summary, Sweep, SweepBatch, Variation};
 use swarmlab_core::lab;
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::Budget;
 
 use crate::error;
 use crate::lab::Lab;

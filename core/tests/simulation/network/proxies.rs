@@ -281,6 +281,16 @@ fn planned(text: &str) -> plan::DeploymentPlan {
 }
 
 #[test]
+fn a_plan_fails_if_a_route_gets_a_port_on_which_nothing_listens() {
+    let old = stack("public", "").replace("traefik/whoami", "nginx");
+    let new = old.replace("server.port: 80", "server.port: 8080");
+    assert!(planned(&scenario([&old, &old], "")).succeeds());
+
+    let plan = planned(&scenario([&old, &new], ""));
+    expect!["shop.example.com keeps failing requests"].assert_eq(&plan.verdict.failed.join("\n"));
+}
+
+#[test]
 fn a_plan_fails_if_a_service_leaves_the_network_of_its_proxy() {
     let plan = planned(&shop("", ""));
     expect![[r#"

@@ -283,10 +283,14 @@ impl Verdict {
             .filter(|terms| terms.is_expired)
             .count();
 
+        let passing = match self.rule.fail_on {
+            Some(_) => "below --fail-on",
+            None => "not failing",
+        };
         let counts = [
             (count_rated(Rating::Bad), "failing"),
             (count_rated(Rating::Good), "accepted"),
-            (count_rated(Rating::Warning), "below --fail-on"),
+            (count_rated(Rating::Warning), passing),
             (expired_count, "no longer accepted"),
             (self.stale.len(), "stale"),
         ];

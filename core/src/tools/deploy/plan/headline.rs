@@ -219,9 +219,13 @@ fn add_defects(clauses: &mut Vec<String>, plan: &DeploymentPlan) {
     use FindingKind as Kind;
 
     let failing = || plan.verdict.findings.iter().filter(|it| it.fails);
+    let has_left_data = |finding: &RatedFinding| {
+        failing().any(|it| it.kind == Kind::DataLeftBehind && it.subject == finding.subject)
+    };
     let mut add = |kinds: &[Kind], singular: &str, plural: &str| {
         let names: FlatSet<&str> = failing()
             .filter(|it| it.ground == FindingGround::Mistake && kinds.contains(&it.kind))
+            .filter(|it| !has_left_data(it))
             .map(|it| it.subject.name.as_str())
             .collect();
         clauses.extend(clause(names.into_iter(), singular, plural));

@@ -87,6 +87,23 @@ pub(super) fn add_broken_routes(plan: &mut DeploymentPlan, before: &Swarm, after
         }
     }
 
+    // A route can also break for a reason that only its requests show, such as a wrong port. Missing
+    // tasks have their own findings.
+    if plan.short.is_empty() && plan.unplaced.is_empty() {
+        let broken = plan.routes.iter().filter(|it| it.stays_broken);
+        let unexplained: Vec<CutRoute> = broken
+            .filter(|it| {
+                worked(&it.route) && plan.cut_routes.iter().all(|cut| cut.route != it.route)
+            })
+            .map(|it| CutRoute {
+                route: it.route.clone(),
+                message: finding::route_broken(&mask.text(&it.route)),
+                fails: true,
+            })
+            .collect();
+        plan.cut_routes.extend(unexplained);
+    }
+
     assume_outside_proxy(plan, after, unproxied);
     list_new_route_assumptions_first(plan, before);
 }
