@@ -72,7 +72,8 @@ pub mod check {
 }
 
 pub mod collections {
-    pub use crate::base::collections::{BTreeMap, StableSort};
+    // In WebAssembly, `BTreeMap` is `FlatMap`, whose methods are dead code elsewhere.
+    pub use crate::base::collections::{BTreeMap, FlatMap, StableSort};
 }
 
 pub mod compare {

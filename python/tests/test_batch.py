@@ -58,11 +58,10 @@ def test_a_file_of_the_program_keeps_its_reboots(lab: Lab, program: Program) -> 
 def test_findings_equal_those_of_the_program(lab: Lab, program: Program) -> None:
     findings = check(lab, resume="runs.jsonl")
     assert not findings
-    without_reboot = "--kind crash,zone,partition,kill-engine,freeze,kill"
-    printed = json.loads(program(f"check scenario.yaml {without_reboot} --format json"))
+    printed = json.loads(program("check scenario.yaml --format json"))
     assert without_joint_test(findings.data()) == without_joint_test(printed)
     assert {it.kind for it in findings.verdict.findings} == {"expected", "quorum"}
-    records = program(f"check scenario.yaml {without_reboot} --format jsonl")
+    records = program("check scenario.yaml --format jsonl")
     assert Path("runs.jsonl").read_text() == records
     assert "power worker1" in findings.to_polars()["cause"]
     assert not Lab(findings.scenario(findings.violations[0])).run(check=False)

@@ -77,8 +77,9 @@ def test_sessions_and_searches_take_the_lasting_of_the_lab() -> None:
     lab = shop(SPREAD).always(Property.serving("s_web", at_least=2).tolerate("2m"))
     limits = SequenceSearch(1, only_expected=True, remedies=False)
     lab.play(["outage w1"])
-    assert search(lab, limits)
+    assert not search(lab, limits)
     assert not lab.check_holds()
+    assert search(lab.lasting("1m"), limits)
 
     lab = lab.lasting(timedelta(minutes=5))
     assert not search(lab, limits)

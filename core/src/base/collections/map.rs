@@ -99,7 +99,7 @@ impl<K, V> FlatMap<K, V> {
     }
 
     /// The entry with the largest key.
-    pub(crate) fn last_key_value(&self) -> Option<(&K, &V)> {
+    pub fn last_key_value(&self) -> Option<(&K, &V)> {
         self.list.last().map(|(key, value)| (key, value))
     }
 
@@ -113,7 +113,7 @@ impl<K, V> FlatMap<K, V> {
     }
 
     /// Removes the entry with the largest key.
-    pub(crate) fn pop_last(&mut self) -> Option<(K, V)> {
+    pub fn pop_last(&mut self) -> Option<(K, V)> {
         self.list.pop()
     }
 
@@ -172,7 +172,7 @@ impl<K: Ord, V> FlatMap<K, V> {
     }
 
     /// The stored key with its value.
-    pub(crate) fn get_key_value<Q: Ord + ?Sized>(&self, key: &Q) -> Option<(&K, &V)>
+    pub fn get_key_value<Q: Ord + ?Sized>(&self, key: &Q) -> Option<(&K, &V)>
     where
         K: Borrow<Q>,
     {
@@ -253,6 +253,15 @@ impl<K: Ord, V> FlatMap<K, V> {
 }
 
 impl<'m, K: Ord, V> Entry<'m, K, V> {
+    /// Changes the value, if there is one.
+    #[must_use]
+    pub fn and_modify(self, change: impl FnOnce(&mut V)) -> Self {
+        if let Ok(place) = self.place {
+            change(&mut self.map.list[place].1);
+        }
+        self
+    }
+
     /// The value; inserts the result of `value` if there is none.
     pub fn or_insert_with(self, value: impl FnOnce() -> V) -> &'m mut V {
         let (Ok(place) | Err(place)) = self.place;

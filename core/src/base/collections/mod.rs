@@ -31,7 +31,7 @@ pub use FlatMap as BTreeMap;
 pub(crate) use FlatSet as BTreeSet;
 pub(crate) use copy_on_write::CopyOnWrite;
 pub(crate) use dense_map::DenseMap;
-pub(crate) use map::FlatMap;
+pub use map::FlatMap;
 pub(crate) use outlined::Outlined;
 pub(crate) use set::FlatSet;
 pub(crate) use shared_log::SharedLog;

@@ -1,5 +1,5 @@
-//! How a lesson is judged and tested: the help that was used, the answers that its test makes up, and
-//! the checks of the keys for these.
+//! How a lesson is judged and tested: the help that was used, the answers that its test makes up,
+//! and the checks of the keys for these.
 
 use super::check::{Checker, DefinedNames};
 use super::freedom::AllowedChangeError;

@@ -1,5 +1,5 @@
-//! The API for tests and tools: a [`Lab`] holds a scenario with its properties, and a [`Session`] is
-//! a swarm that a test drives by hand.
+//! The API for tests and tools: a [`Lab`] holds a scenario with its properties, and a [`Session`]
+//! is a swarm that a test drives by hand.
 
 mod apply;
 pub(crate) mod cases;

@@ -148,8 +148,8 @@ impl Session {
     /// run, no update is left to do, and a job has completed. The error lists the services that do
     /// not get there.
     ///
-    /// It also fails if a property in `always` has broken meanwhile. [`settle`](Self::settle) judges
-    /// the other properties too.
+    /// It also fails if a property in `always` has broken meanwhile. [`settle`](Self::settle)
+    /// judges the other properties too.
     pub fn converge(&mut self) -> Result<(), Error> {
         // First run the steps that are due now, as at the start, because they may create the
         // services to wait for.

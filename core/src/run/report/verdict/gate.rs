@@ -1,5 +1,5 @@
-//! Keeps the findings of a verdict, applies the accepted findings and `--fail-on` to them, and shows
-//! that in the report.
+//! Keeps the findings of a verdict, applies the accepted findings and `--fail-on` to them, and
+//! shows that in the report.
 
 use std::cmp::Reverse;
 use std::sync::Arc;

@@ -2,9 +2,9 @@
 //! assumptions.
 //!
 //! `of_run` reads a verdict from a simulation, and `assumption` has what it takes for granted.
-//! `failing` says which findings fail it, and `gate` applies accepted findings to that. `sections` adds it to a full report, and `brief` writes
-//! the short one in the order of `ranking`. `never_placed` finds the passes that have tested
-//! nothing.
+//! `failing` says which findings fail it, and `gate` applies accepted findings to that. `sections`
+//! adds it to a full report, and `brief` writes the short one in the order of `ranking`.
+//! `never_placed` finds the passes that have tested nothing.
 
 mod assumption;
 pub(crate) mod brief;

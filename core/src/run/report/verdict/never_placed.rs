@@ -156,8 +156,8 @@ impl Verdict {
         self.assume(AssumptionKind::NeverPlaced, subjects);
     }
 
-    /// Leaves a search undecided if one of these services should run, and cannot get a node whatever
-    /// the ties. Its `expectations` then hold without a test.
+    /// Leaves a search undecided if one of these services should run, and cannot get a node
+    /// whatever the ties. Its `expectations` then hold without a test.
     pub(crate) fn abort_for_stranded(
         &mut self,
         run: &Simulation,

@@ -67,7 +67,8 @@ impl NodeBuilder {
         self
     }
 
-    /// Leaves it outside of the swarm until [`Operation::join`](crate::tools::lab::Operation::join).
+    /// Leaves it outside of the swarm until
+    /// [`Operation::join`](crate::tools::lab::Operation::join).
     pub const fn outside(mut self) -> Self {
         self.0.joined = Some(false);
         self

@@ -246,8 +246,8 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
         }
     }
 
-    /// Decides for each chosen change whether it has done its job. `settled` is the cluster with all
-    /// of them.
+    /// Decides for each chosen change whether it has done its job. `settled` is the cluster with
+    /// all of them.
     fn evaluate(&self, after: RepeatedSearch, settled: &Simulation) -> JointResult {
         let changes = self.changes();
         let mut advice = Vec::new();

@@ -88,8 +88,8 @@ pub(super) fn reboots(
     reboots
 }
 
-/// Whether a search has all the usual kinds of failures, as by default. Its reboots are then further
-/// runs in the settled swarm, and its coverage is that of the other failures.
+/// Whether a search has all the usual kinds of failures, as by default. Its reboots are then
+/// further runs in the settled swarm, and its coverage is that of the other failures.
 pub(super) fn is_broad(search: &Search) -> bool {
     // A generated cluster has no zones.
     let mut usual = Kind::DEFAULT.iter().filter(|&&kind| kind != Kind::Zone);

@@ -41,7 +41,8 @@ use crate::tools::check::rounds::{draws, listing};
 /// The faults to try, and the limits of the search.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Search {
-    /// The kinds of faults. Beside all of [`Kind::DEFAULT`], a reboot strikes only the settled swarm.
+    /// The kinds of faults. Beside all of [`Kind::DEFAULT`], a reboot strikes only the settled
+    /// swarm.
     pub kinds: Vec<Kind>,
     /// The maximum number of faults in a run.
     pub fault_count_max: usize,

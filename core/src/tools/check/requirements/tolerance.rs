@@ -1,5 +1,5 @@
-//! Lets the failures of a search outlast every tolerance, and finds the expectations whose tolerance
-//! was not put at risk because the user has asked for an earlier repair.
+//! Lets the failures of a search outlast every tolerance, and finds the expectations whose
+//! tolerance was not put at risk because the user has asked for an earlier repair.
 
 use super::requirement::MonitoredRequirement;
 use crate::base::collections::FlatSet;

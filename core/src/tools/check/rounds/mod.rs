@@ -1,7 +1,8 @@
 //! Decides which runs a search plays, without knowing what they are about.
 //!
-//! `draws` lists the ties and timings of one run, and `run_scheduler` shares the directed runs among many
-//! such lists. `random` shares the random runs, and a `recipe` repeats one run of either kind.
+//! `draws` lists the ties and timings of one run, and `run_scheduler` shares the directed runs
+//! among many such lists. `random` shares the random runs, and a `recipe` repeats one run of either
+//! kind.
 
 pub(crate) mod draws;
 pub(crate) mod listing;

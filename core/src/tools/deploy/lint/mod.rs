@@ -1,13 +1,13 @@
 //! `swarmlab lint`: is there a mistake in these stack files?
 //!
 //! Each stack is deployed alone to a swarm that is generated for it (`deploy`), and nothing fails
-//! there. `rating` tells the mistakes among its findings from the warnings, and `ignores` checks the
-//! comments that accept one. `neighbours` finds what only several stacks show. `fixes` edits the
-//! files and lints them again, and `redeploy` deploys them over the running stack. `report` and
+//! there. `rating` tells the mistakes among its findings from the warnings, and `ignores` checks
+//! the comments that accept one. `neighbours` finds what only several stacks show. `fixes` edits
+//! the files and lints them again, and `redeploy` deploys them over the running stack. `report` and
 //! `explain` write the text, and `view` has the findings for the playground. The rules about specs
-//! are in `tools::advice::rehearse::specs`. `doubts` turns the warnings of docker and the doubts of the run
-//! into findings, and `guesses` says what the owner could state. `variables` finds the fixes that
-//! rest on a guessed value.
+//! are in `tools::advice::rehearse::specs`. `doubts` turns the warnings of docker and the doubts of
+//! the run into findings, and `guesses` says what the owner could state. `variables` finds the
+//! fixes that rest on a guessed value.
 
 mod deploy;
 mod doubts;

@@ -87,8 +87,8 @@ pub(super) fn add_broken_routes(plan: &mut DeploymentPlan, before: &Swarm, after
         }
     }
 
-    // A route can also break for a reason that only its requests show, such as a wrong port. Missing
-    // tasks have their own findings.
+    // A route can also break for a reason that only its requests show, such as a wrong port.
+    // Missing tasks have their own findings.
     if plan.short.is_empty() && plan.unplaced.is_empty() {
         let broken = plan.routes.iter().filter(|it| it.stays_broken);
         let unexplained: Vec<CutRoute> = broken

@@ -2,12 +2,11 @@
 //!
 //! `files` groups the files into stacks, `refusals` handles stacks that docker refuses, and
 //! `cluster` generates a swarm. `review` relates each finding to the files, `guesses` excuses the
-//! mistakes that rest on a guess, and `check_review` adds
-//! what `lint` knows to a check. `changes` repeats a command with a remedy, and `stack_edits`
-//! writes the remedy as YAML. `plans` plans several stacks. `conclusion` has
-//! [`conclude_reviewed`], which gives a library's search the same review.
-//! `page_report` has the report of a check for the playground. `lint_kinds` lists what `lint`
-//! reports. `facts` reads what the owner has stated in `.swarmlab.yaml`, and `ignores` what
+//! mistakes that rest on a guess, and `check_review` adds what `lint` knows to a check. `changes`
+//! repeats a command with a remedy, and `stack_edits` writes the remedy as YAML. `plans` plans
+//! several stacks. `conclusion` has [`conclude_reviewed`], which gives a library's search the same
+//! review. `page_report` has the report of a check for the playground. `lint_kinds` lists what
+//! `lint` reports. `facts` reads what the owner has stated in `.swarmlab.yaml`, and `ignores` what
 //! the owner accepts there and in comments.
 
 mod changes;

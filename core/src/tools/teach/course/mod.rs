@@ -1,11 +1,11 @@
 //! Lessons that the simulator checks itself.
 //!
-//! A lesson is a [`ParsedScenario`] with a `lesson`; its goal is the scenario's `expect`. An [`Exercise`]
-//! runs and evaluates a lesson. After each line of a learner, a copy of the session runs to the end
-//! of the lesson ([`verdict`]), so every solution that reaches the goal counts. [`Exercise::test`]
-//! checks a lesson itself: its solutions, its typical mistake, its question, its translations, and
-//! its verdicts on generated answers. [`marks`] grades what learners hand in, and [`author`] makes
-//! a lesson from a session.
+//! A lesson is a [`ParsedScenario`] with a `lesson`; its goal is the scenario's `expect`. An
+//! [`Exercise`] runs and evaluates a lesson. After each line of a learner, a copy of the session
+//! runs to the end of the lesson ([`verdict`]), so every solution that reaches the goal counts.
+//! [`Exercise::test`] checks a lesson itself: its solutions, its typical mistake, its question, its
+//! translations, and its verdicts on generated answers. [`marks`] grades what learners hand in, and
+//! [`author`] makes a lesson from a session.
 //!
 //! `judge` performs the runs, and `ruling` derives the state of each goal from a run. `inventory`
 //! compares the `properties` of objects that must not change. `difference`, `diagnosis` and

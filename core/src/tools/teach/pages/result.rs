@@ -226,8 +226,8 @@ impl fmt::Display for BlockFailure {
 /// failure, but giving up on a command that keeps waiting is.
 ///
 /// This uses only the exit code and the output.
-/// [`Console::has_failed`](crate::run::console::Console::has_failed) also sees an invalid command in a
-/// pipeline.
+/// [`Console::has_failed`](crate::run::console::Console::has_failed) also sees an invalid command
+/// in a pipeline.
 pub fn has_failed(exit_code: u8, output: &str) -> bool {
     (exit_code != 0 && !output.ends_with(&follow_note()) && !output.ends_with(QUIET_NOTE))
         || output.lines().any(|it| it.starts_with(GAVE_UP))
