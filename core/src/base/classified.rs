@@ -12,6 +12,8 @@ pub(crate) struct Classified<E = String> {
     pub(crate) error: E,
     /// Whether the simulator lacks a feature, or has met one of its limits.
     pub(crate) is_unsupported: bool,
+    /// Whether the request names a node or a service that does not exist.
+    pub(crate) names_nothing: bool,
 }
 
 impl<E> Classified<E> {
@@ -20,6 +22,7 @@ impl<E> Classified<E> {
         Self {
             error,
             is_unsupported: true,
+            names_nothing: false,
         }
     }
 
@@ -28,6 +31,7 @@ impl<E> Classified<E> {
         Classified {
             error: change(self.error),
             is_unsupported: self.is_unsupported,
+            names_nothing: self.names_nothing,
         }
     }
 }
@@ -44,6 +48,7 @@ impl<E> From<E> for Classified<E> {
         Self {
             error,
             is_unsupported: false,
+            names_nothing: false,
         }
     }
 }

@@ -284,6 +284,13 @@ impl Played<'_> {
             )?;
         } else if count > 0 {
             writeln!(out, "{GOOD}✓ {count} of {count} expectations hold{GOOD:#}")?;
+            if self.simulation.has_met_tie() {
+                writeln!(
+                    out,
+                    "  {DIM}This run played one order of the ties between nodes. The command `check` \
+                     tries others.{DIM:#}"
+                )?;
+            }
         }
         Ok(())
     }

@@ -42,6 +42,8 @@ pub struct CommandOutput {
     pub error: String,
     /// A suggestion for a correction. It is also at the end of `stderr`.
     pub hint: Option<String>,
+    /// Whether the command names a node or a service that does not exist.
+    pub names_nothing: bool,
 }
 
 impl CommandOutput {
@@ -91,6 +93,7 @@ impl CommandOutput {
     pub fn after(self, text: &str) -> Self {
         Self {
             failure: self.failure,
+            names_nothing: self.names_nothing,
             ..Self::refused(format!("{text}{}", self.stderr.trim_end()))
         }
     }
@@ -120,6 +123,7 @@ impl CommandOutput {
             };
         }
         self.exit_code = self.exit_code.max(next.exit_code);
+        self.names_nothing |= next.names_nothing;
         if self.hint.is_none() {
             self.hint.clone_from(&next.hint);
         }
@@ -184,7 +188,10 @@ impl From<Classified> for CommandOutput {
         if why.is_unsupported {
             Self::not_simulated(why.error)
         } else {
-            Self::refused(why.error)
+            Self {
+                names_nothing: why.names_nothing,
+                ..Self::refused(why.error)
+            }
         }
     }
 }

@@ -243,6 +243,7 @@ fn negative_duration(body: &ComposeNode) -> Option<Classified> {
     Some(Classified {
         error: field.error(),
         is_unsupported: !field.is_invalid(),
+        names_nothing: false,
     })
 }
 

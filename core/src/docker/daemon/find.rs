@@ -43,6 +43,14 @@ fn only_match<'o, T>(matches: &[&'o T], kind: &str, text: &str) -> Result<&'o T,
     }
 }
 
+/// Marks the refusal of a node or a service that does not exist, which can fail a scenario.
+fn with_unknown_name(refusal: Refusal) -> Refusal {
+    Refusal {
+        names_nothing: refusal.is_not_found(),
+        ..refusal
+    }
+}
+
 /// Finds a service.
 pub(crate) fn service(context: &Context, text: &str) -> Result<Arc<Service>, Refusal> {
     if text.len() != ID_LENGTH
@@ -54,7 +62,7 @@ pub(crate) fn service(context: &Context, text: &str) -> Result<Arc<Service>, Ref
     let services: Vec<_> = context.store.services().collect();
     let id_of = |service: &Service| context.ids.text(service.id);
     let is_named = |service: &Service| service.name() == text;
-    find(&services, "service", text, id_of, is_named)
+    find(&services, "service", text, id_of, is_named).map_err(with_unknown_name)
 }
 
 /// Finds a secret or config.
@@ -91,7 +99,7 @@ pub(in crate::docker) fn node(
     let nodes: Vec<_> = context.store.nodes().collect();
     let id_of = |node: &Node| context.ids.text(node.id);
     let is_named = |node: &Node| node.hostname() == text;
-    find(&nodes, "node", text, id_of, is_named)
+    find(&nodes, "node", text, id_of, is_named).map_err(with_unknown_name)
 }
 
 /// Finds a task by id, by full name (`web.1.<id>`), or by id prefix.

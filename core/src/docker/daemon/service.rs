@@ -252,7 +252,12 @@ pub(super) fn ps(context: &Context, at: NodeId, command: &ServicePs) -> CommandO
                     "multiple services found with provided prefix: {name}"
                 ));
             }
-            Err(_) => missing.push(CommandOutput::refused(format!("no such service: {name}"))),
+            Err(refusal) => {
+                let error = refusal
+                    .classified()
+                    .map(|_| format!("no such service: {name}"));
+                missing.push(CommandOutput::from(error));
+            }
         }
     }
     if missing.len() == command.services.len() {
@@ -316,10 +321,12 @@ pub(super) fn scale(context: &mut Context, command: &ServiceScale) -> Execution 
 /// One error with a line for each of several.
 fn join_errors(errors: Vec<Classified>) -> Classified {
     let is_unsupported = errors.iter().any(|it| it.is_unsupported);
+    let names_nothing = errors.iter().any(|it| it.names_nothing);
     let lines: Vec<String> = errors.into_iter().map(|it| it.error).collect();
     Classified {
         error: lines.join("\n"),
         is_unsupported,
+        names_nothing,
     }
 }
 

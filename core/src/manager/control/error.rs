@@ -127,6 +127,8 @@ pub struct Refusal {
     /// Whether only the simulator refuses. The code does not tell: real engines answer
     /// `Unimplemented`, too.
     pub(crate) is_unsupported: bool,
+    /// Whether the request names a node or a service that does not exist.
+    pub(crate) names_nothing: bool,
 }
 
 impl Refusal {
@@ -137,6 +139,7 @@ impl Refusal {
             message: message.into(),
             is_by_client: false,
             is_unsupported: false,
+            names_nothing: false,
         }
     }
 
@@ -172,6 +175,7 @@ impl Refusal {
         Classified {
             error: self.message,
             is_unsupported: self.is_unsupported,
+            names_nothing: self.names_nothing,
         }
     }
 

@@ -177,6 +177,10 @@ impl<O: Observer> PlacementState<'_, O> {
             self.rank_by_wishes(&mut ranked, wishes, service, &spreads, &pipeline);
         }
 
+        if !self.chooser.chance.has_met_tie && !self.chooser.chance.is_explored() {
+            self.chooser.chance.has_met_tie = self.has_tie(&members, &ranked, &pipeline);
+        }
+
         let tree = self.build_tree(&members, &spreads, &ranked, &mut pipeline, wishes.as_mut());
         let wanted = i64::try_from(members.len()).unwrap_or(i64::MAX);
         let capacity = members.len();
@@ -199,6 +203,21 @@ impl<O: Observer> PlacementState<'_, O> {
             placed: descent.placed,
             pipeline: descent.pipeline,
         }
+    }
+
+    /// Whether a node that can get one of the `members` is as good as another.
+    fn has_tie(&self, members: &[Arc<Task>], nodes: &[NodeId], pipeline: &Pipeline) -> bool {
+        let keys = Keys::new(self.view, &members[0], self.now);
+        let passes = |&&node: &&NodeId| {
+            let info = self.view.node(node);
+            info.is_some_and(|it| pipeline.first_failure(self.view, it, self.ids).is_none())
+        };
+        let passing = nodes.iter().filter(passes);
+
+        let mut best: Vec<OrderKey> = passing.map(|&it| keys.key(self.view, it, 0)).collect();
+        best.order();
+        best.truncate(members.len() + 1);
+        best.windows(2).any(|pair| pair[0] == pair[1])
     }
 
     /// Reorders the nodes so that ties go to those that a list of choices wishes for the group.

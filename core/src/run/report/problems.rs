@@ -21,7 +21,9 @@ use crate::docker::cli::Failure;
 use crate::manager::orchestrator::constraint_enforcer::ERR_REJECTED;
 use crate::node::agent::HiddenCause;
 use crate::run::scenario::{Claim, Expectation, When};
-use crate::run::simulation::{ExpectationOutcome, FailedLine, IdleFault, Judgement, Simulation};
+use crate::run::simulation::{
+    ExpectationOutcome, FailedLine, IdleFault, Judgement, Simulation, StepSubject,
+};
 use crate::state::context::{GapKind, NotedGap};
 use crate::state::message::{
     CommandLine, Message, finding, listed, problem as message, service as advice,
@@ -105,6 +107,11 @@ impl Problem {
     /// The problem's severity.
     pub fn severity(&self) -> ProblemSeverity {
         match self {
+            Self::Line(FailedLine { subject, .. }) | Self::Fault(IdleFault { subject, .. })
+                if *subject == StepSubject::MissingInTest =>
+            {
+                ProblemSeverity::Error
+            }
             Self::Line(line) if line.failure == Some(Failure::Refused) => ProblemSeverity::Warning,
             Self::Expectation(_) | Self::Line(_) => ProblemSeverity::Error,
             Self::Fault(_) => ProblemSeverity::Warning,
@@ -119,10 +126,10 @@ impl Problem {
         }
     }
 
-    /// Whether the problem is a command that is wrong in any cluster or that the simulator does not
-    /// support. The rest of the run is then not what the scenario asked for.
+    /// Whether the problem is a step that is wrong or that the simulator does not support. The rest
+    /// of the run is then not what the scenario asked for.
     pub fn is_mistake(&self) -> bool {
-        matches!(self, Self::Line(_)) && self.severity() == ProblemSeverity::Error
+        matches!(self, Self::Line(_) | Self::Fault(_)) && self.severity() == ProblemSeverity::Error
     }
 
     /// The line in the scenario file that the problem is about, if there is one.
@@ -163,6 +170,9 @@ impl Problem {
             Self::Line(line) if !line.missing_files.is_empty() => {
                 Some(message::add_files(&line.missing_files))
             }
+            Self::Line(line) if line.subject == StepSubject::MissingInTest => Some(message::hint(
+                "correct the name, or add `fails: true` if the step is meant to fail",
+            )),
             Self::Line(line) => line.hint.as_deref().map(message::hint),
             Self::Loop(restart_loop) => Some(restart_loop.remedy.clone()),
             Self::Fault(_) | Self::Expectation(_) | Self::Short(_) => None,
@@ -319,6 +329,9 @@ pub fn of(simulation: &Simulation, expectations: &[Expectation]) -> Vec<Problem>
     let mut problems = of_commands(simulation);
     problems.extend(of_containers(simulation));
     problems.extend(simulation.idle_faults().iter().cloned().map(Problem::Fault));
+    if !expectations.is_empty() {
+        mark_missing_subjects(&mut problems, expectations);
+    }
 
     let evaluated: Vec<(&Expectation, &Judgement)> =
         expectations.iter().zip(simulation.judgements()).collect();
@@ -342,6 +355,28 @@ pub fn of(simulation: &Simulation, expectations: &[Expectation]) -> Vec<Problem>
         problems.extend(loops.into_iter().map(Problem::Loop));
     }
     problems
+}
+
+/// Makes an error of each step of the file whose node or service does not exist, unless an
+/// expectation reads the output of its command.
+fn mark_missing_subjects(problems: &mut [Problem], expectations: &[Expectation]) {
+    let is_read = |command: &str| {
+        let mut claims = expectations.iter().map(|it| &it.claim);
+        claims
+            .any(|claim| matches!(claim, Claim::Output(read) if read.line.trim() == command.trim()))
+    };
+    for problem in problems {
+        let (line, subject) = match problem {
+            Problem::Line(failed) if !is_read(&failed.command) => {
+                (failed.line, &mut failed.subject)
+            }
+            Problem::Fault(idle) => (idle.line, &mut idle.subject),
+            _ => continue,
+        };
+        if *subject == StepSubject::Missing && in_file(line).is_some() {
+            *subject = StepSubject::MissingInTest;
+        }
+    }
 }
 
 /// The restart loops of a service.
@@ -412,6 +447,7 @@ fn failed_line_of_gap(gap: &NotedGap<'_>, mask: &ValueMask) -> Option<FailedLine
         message: String::new(),
         hint,
         missing_files: Vec::new(),
+        subject: StepSubject::Exists,
     })
 }
 

@@ -38,6 +38,8 @@ pub struct FailedLine {
     pub hint: Option<String>,
     /// Files that the command reads and that do not exist.
     pub missing_files: Vec<String>,
+    #[serde(skip)]
+    pub(crate) subject: StepSubject,
 }
 
 /// A fault that had no effect, such as a crash of a node that is already off.
@@ -50,6 +52,18 @@ pub struct IdleFault {
     pub at_ns: SimTime,
     /// Why it had no effect.
     pub why: String,
+    #[serde(skip)]
+    pub(crate) subject: StepSubject,
+}
+
+/// Whether the node or the service exists that a step without effect is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum StepSubject {
+    /// The step has failed for another reason.
+    Exists,
+    Missing,
+    /// It is missing in a scenario whose expectations would then hold untested.
+    MissingInTest,
 }
 
 /// A command that is still running.
@@ -210,11 +224,18 @@ impl Lines {
     }
 
     /// Records a fault without effect.
-    pub(super) fn note_idle_fault(&mut self, at_ns: SimTime, step: Option<&Step>, why: &str) {
+    pub(super) fn note_idle_fault(
+        &mut self,
+        at_ns: SimTime,
+        step: Option<&Step>,
+        why: &str,
+        subject: StepSubject,
+    ) {
         self.idle_faults.push(IdleFault {
             line: step.map(|step| step.span.line),
             at_ns,
             why: why.to_owned(),
+            subject,
         });
     }
 
@@ -322,6 +343,11 @@ impl RunningLine {
         FailedLine {
             message: outcome.stderr.trim_end().to_owned(),
             hint: outcome.hint.clone(),
+            subject: if outcome.names_nothing {
+                StepSubject::Missing
+            } else {
+                StepSubject::Exists
+            },
             ..self.failed(Some(outcome.exit_code), failure, error)
         }
     }
@@ -339,6 +365,7 @@ impl RunningLine {
             message: String::new(),
             hint: None,
             missing_files: Vec::new(),
+            subject: StepSubject::Exists,
         }
     }
 }

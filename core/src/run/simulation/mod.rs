@@ -63,7 +63,7 @@ pub use explain::Subject;
 pub use files::bring_files;
 pub(crate) use files::{bring_files_of, follow_calls, follow_lines};
 pub(crate) use limit::{HaltReason, RunLimit, excess_of};
-pub(crate) use lines::{FailedLine, IdleFault};
+pub(crate) use lines::{FailedLine, IdleFault, StepSubject};
 pub use options::RunOptions;
 pub(crate) use prepared::Prepared;
 pub(crate) use setup::{BUILT_IN, STORAGE};
@@ -572,6 +572,11 @@ impl Simulation {
     /// The commands that failed unexpectedly, in the order in which they ended.
     pub fn failed_lines(&self) -> &[Arc<FailedLine>] {
         self.history.world().lines.failed()
+    }
+
+    /// Whether the scheduler has had to choose among equal nodes, as a real swarm does by chance.
+    pub fn has_met_tie(&self) -> bool {
+        self.swarm().kernel.chance.has_met_tie
     }
 
     /// The faults that had no effect, in order of time.

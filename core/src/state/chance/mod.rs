@@ -76,6 +76,8 @@ pub(crate) struct Chance {
     pub(crate) realistic: Option<JoinOrder>,
     /// Whether the real nodes may have joined in another order than that of the scenario.
     pub(crate) is_join_order_unknown: bool,
+    /// Whether the scheduler has had to choose among equal nodes.
+    pub(crate) has_met_tie: bool,
     /// None unless the run has a list or writes one, so that other runs pay nothing for names.
     ledger: Option<Arc<Ledger>>,
     /// The first race of each kind that has decided something for a service, by its name.
@@ -219,6 +221,7 @@ impl HasStateFacts for Chance {
             realistic: _,
             is_join_order_unknown: _,
             ledger,
+            has_met_tie: _,
             deciding: _,
             explorer,
         } = self;

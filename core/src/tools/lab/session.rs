@@ -16,6 +16,7 @@ use crate::run::report::problems;
 use crate::run::report::timeline::{self, TimelineEntry};
 use crate::run::report::why::{self, NodeExplanation, ServiceExplanation, Why};
 use crate::run::scenario::{Action, NodeTerm, ParsedScenario};
+use crate::run::simulation::StepSubject;
 use crate::run::simulation::{FailedLine, Simulation};
 use crate::run::view::picture;
 use crate::state::model::{SlotKey, TaskState};
@@ -129,6 +130,7 @@ impl Session {
                 message: result.note,
                 hint: None,
                 missing_files: Vec::new(),
+                subject: StepSubject::Exists,
             })));
         }
 

@@ -83,6 +83,7 @@ fn refused(context: &Context, error: &ComposeError) -> CommandOutput {
     let why = Classified {
         error: error.message_of(client).to_owned(),
         is_unsupported: error.is_unsupported,
+        names_nothing: false,
     };
     let mut outcome = CommandOutput::from(why)
         .with_hint(error.hint())

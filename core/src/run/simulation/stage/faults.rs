@@ -6,6 +6,7 @@ use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::units::Duration;
 use crate::node::agent::EngineEnd;
 use crate::run::scenario::{Action, has_label};
+use crate::run::simulation::StepSubject;
 use crate::run::simulation::machines::SwarmMembership;
 use crate::run::simulation::step_log::StepEvent;
 use crate::state::context::FaultEvent;
@@ -37,7 +38,7 @@ impl Stage {
                     self.act_on_resolved(action);
                 }
             }
-            Err(why) => self.note_idle_fault(why),
+            Err(why) => self.note_idle_fault_on(StepSubject::Missing, why),
         }
     }
 
@@ -173,7 +174,7 @@ impl Stage {
     fn crash(&mut self, operand: &str) {
         let nodes = self.nodes_of(operand);
         if nodes.is_empty() {
-            return self.note_idle_fault(fault::unknown_node(operand));
+            return self.note_idle_fault_on(StepSubject::Missing, fault::unknown_node(operand));
         }
 
         for node in nodes {
@@ -189,14 +190,14 @@ impl Stage {
 
     fn join(&mut self, name: &str) {
         let Some(machine) = self.machines.find(name) else {
-            return self.note_idle_fault(fault::unknown_machine(name));
+            return self.note_idle_fault_on(StepSubject::Missing, fault::unknown_machine(name));
         };
         if self.machines.membership(machine) != SwarmMembership::Outside {
             return self.note_idle_fault(fault::joined_already(name));
         }
         if !self.swarm.can_act() {
             let why = fault::no_leader_to_join(name);
-            return self.note_fault_without_effect(&StepEvent::Refused, why);
+            return self.note_refused_fault(why);
         }
         if self.swarm.kernel.store.node_count() == 0 {
             return self.note_idle_fault(fault::no_swarm_to_join(name));
@@ -220,7 +221,12 @@ impl Stage {
         {
             self.note_fault_event(FaultEvent::ContainerKilled(name.to_owned()));
         } else {
-            self.note_idle_fault(fault::no_container(name));
+            let store = &self.swarm.kernel.store;
+            let subject = match store.service_by_name(TaskName::parse(name).service) {
+                Some(_) => StepSubject::Exists,
+                None => StepSubject::Missing,
+            };
+            self.note_idle_fault_on(subject, fault::no_container(name));
         }
     }
 
@@ -345,7 +351,8 @@ impl Stage {
     fn block_data(&mut self, names: &[String]) {
         let hosts: Vec<NodeId> = names.iter().flat_map(|name| self.hosts_of(name)).collect();
         if hosts.is_empty() {
-            return self.note_idle_fault(fault::unknown_node(&names.join(", ")));
+            return self
+                .note_idle_fault_on(StepSubject::Missing, fault::unknown_node(&names.join(", ")));
         }
 
         for &host in &hosts {
@@ -360,7 +367,8 @@ impl Stage {
     fn block_gossip(&mut self, names: &[String]) {
         let hosts: Vec<NodeId> = names.iter().flat_map(|name| self.hosts_of(name)).collect();
         if hosts.is_empty() {
-            return self.note_idle_fault(fault::unknown_node(&names.join(", ")));
+            return self
+                .note_idle_fault_on(StepSubject::Missing, fault::unknown_node(&names.join(", ")));
         }
 
         for host in hosts {
@@ -404,7 +412,7 @@ impl Stage {
     /// A machine loses its disk: it is no longer part of any swarm, and the managers are not told.
     fn wipe(&mut self, name: &str) {
         let Some(machine) = self.machines.find(name) else {
-            return self.note_idle_fault(fault::unknown_machine(name));
+            return self.note_idle_fault_on(StepSubject::Missing, fault::unknown_machine(name));
         };
 
         self.swarm.kernel.images.wipe(name);

@@ -8,8 +8,8 @@ use super::scripts::handed_line;
 use super::targets::TargetUse;
 use crate::docker::cli::CommandOutput;
 use crate::run::scenario::{ACTIVATE, Action, DRAIN, EngineControl, REBOOT, SshCall, host_of};
+use crate::run::simulation::StepSubject;
 use crate::run::simulation::machines::Machine;
-use crate::run::simulation::step_log::StepEvent;
 use crate::shell::{BuiltPipeline, Call, Line, name_of, quoted};
 use crate::state::message::fault;
 
@@ -67,7 +67,7 @@ impl Stage {
     /// Plays the event `reboot`.
     pub(super) fn reboot(&mut self, name: &str) {
         let Some(machine) = self.machines.find(name) else {
-            return self.note_idle_fault(fault::unknown_machine(name));
+            return self.note_idle_fault_on(StepSubject::Missing, fault::unknown_machine(name));
         };
 
         match self.machines.node(machine) {
@@ -89,7 +89,7 @@ impl Stage {
             return;
         };
         let Some(manager) = self.operator_manager() else {
-            return self.note_fault_without_effect(&StepEvent::Refused, fault::no_manager(&line));
+            return self.note_refused_fault(fault::no_manager(&line));
         };
 
         let on = self.machines.setup(manager).name.clone();

@@ -36,6 +36,7 @@ use crate::docker::daemon::{self, Execution, NO_NODE, Wait};
 use crate::docker::http::{Request, Response};
 use crate::node::traffic::Traffic;
 use crate::run::scenario::{ParsedScenario, Step};
+use crate::run::simulation::StepSubject;
 use crate::shell::Line;
 use crate::state::context::{Event, FaultEvent, Record, RecordKind};
 use crate::state::message::Message;
@@ -288,12 +289,26 @@ impl Stage {
 
     /// Records a fault that had nothing to act on, with the reason.
     fn note_idle_fault(&mut self, what: Message) {
-        let now = self.swarm.kernel.now;
-        self.note_fault_without_effect(&|why| StepEvent::Idle(now, why), what);
+        self.note_idle_fault_on(StepSubject::Exists, what);
     }
 
-    /// Records a fault that had no effect. `event` says whether the swarm has refused it.
-    fn note_fault_without_effect(&mut self, event: &dyn Fn(Message) -> StepEvent, what: Message) {
+    /// Like [`Self::note_idle_fault`], for a fault whose node or service may not exist.
+    fn note_idle_fault_on(&mut self, subject: StepSubject, what: Message) {
+        let now = self.swarm.kernel.now;
+        self.note_fault_without_effect(&|why| StepEvent::Idle(now, why), subject, what);
+    }
+
+    /// Records a fault that the swarm has refused.
+    fn note_refused_fault(&mut self, why: Message) {
+        self.note_fault_without_effect(&StepEvent::Refused, StepSubject::Exists, why);
+    }
+
+    fn note_fault_without_effect(
+        &mut self,
+        event: &dyn Fn(Message) -> StepEvent,
+        subject: StepSubject,
+        what: Message,
+    ) {
         self.step_log.note(&mut self.swarm, &|| event(what.clone()));
 
         let step = self
@@ -301,7 +316,8 @@ impl Stage {
             .and_then(|index| self.steps.get(index))
             .map(|staged| &staged.step);
         let now = self.swarm.kernel.now;
-        self.lines.note_idle_fault(now, step, &what.to_string());
+        self.lines
+            .note_idle_fault(now, step, &what.to_string(), subject);
         self.note_fault(what);
     }
 

@@ -427,6 +427,7 @@ impl Stage {
 
         // The failure reason of the last program becomes that of the whole command.
         script.outcome.failure = outcome.failure;
+        script.outcome.names_nothing = outcome.names_nothing;
         script.outcome.error.clone_from(&outcome.error);
         script.outcome.hint.clone_from(&outcome.hint);
 
@@ -504,6 +505,7 @@ impl Stage {
         let result = CommandOutput {
             exit_code: shell.status,
             failure: script.outcome.failure,
+            names_nothing: script.outcome.names_nothing,
             ..ended.printed
         };
 
