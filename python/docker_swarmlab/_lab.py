@@ -165,7 +165,7 @@ class Lab:
     def lasting(self, duration: Duration) -> Self:
         """A lab whose nodes are drained, down or cut off for so long, from a second to 30 days.
 
-        Without it, that is a minute, and `assert_holds` also tries failures that outlast every
+        Without it, that is a minute for `play`, and searches and stories outlast every
         tolerance. `check` and `search` take it in place of their default.
         """
         return self._with_source(replace(self._source, lasting=written(duration)))

@@ -117,7 +117,7 @@ class Story:
     cluster: Machines
     """The machines that were drawn; none from `stories_on`."""
     lab: Lab = field(repr=False)
-    """The lab, with the choices."""
+    """The lab, with the choices, and with a `lasting` above its tolerances unless it had one."""
     choices: list[str] = field(default_factory=list)
     """The ties, delays and races that were drawn."""
 
@@ -129,8 +129,10 @@ class Story:
         lines = [
             *describe(self.cluster),
             f"operations: {', '.join(self.operations) or 'none'}",
-            *(f"with {choice}" for choice in self.choices),
         ]
+        if lasting := self.lab._source.lasting:
+            lines.append(f"lasting {lasting}")
+        lines += (f"with {choice}" for choice in self.choices)
         return "\n".join(lines)
 
     def _repr_pretty_(self, printer: Any, _cycle: bool) -> None:
@@ -148,6 +150,9 @@ class Story:
 def _stories(
     lab: Lab, cluster: Machines, max_size: int, checker: LabCheck
 ) -> st.SearchStrategy[Story]:
+    if lasting := lab._core.outlasting():
+        lab = lab.lasting(lasting)
+
     weights = dict(lab._core.weighted_operations())
     left_out = checker.check(lab, list(weights))
     if max_size > 0:

@@ -235,6 +235,12 @@ impl Lab {
         py.detach(|| self.lab().empty_properties().into_iter().collect())
     }
 
+    /// How long a node has to be away to outlast every tolerance, unless the lab says how long.
+    fn outlasting(&self) -> Option<String> {
+        let lasting_ns = self.lab().outlasting_ns()?;
+        Some(format!("{}s", lasting_ns.div_ceil(1_000_000_000)))
+    }
+
     /// How full the cluster is after the steps; none if a task has found no node.
     fn reserved_percent(&self, py: Python<'_>) -> PyResult<Option<u64>> {
         py.detach(|| self.lab().reserved_percent().map_err(error::of_lab))

@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::session::nanoseconds;
 use super::{Error, Lab, Operation};
 use crate::base::time::SECOND;
-use crate::tools::check::requirements::tolerance::{LASTING_MAX_NS, LASTING_NS};
+use crate::tools::check::requirements::tolerance::{self, LASTING_MAX_NS, LASTING_NS};
 
 impl Lab {
     /// Restricts [`assert_holds`](Self::assert_holds), [`search`](Self::search) and the proptest
@@ -33,7 +33,7 @@ impl Lab {
     }
 
     /// Sets how long a node is drained, down or cut off, from a second to 30 days. Without it,
-    /// that is a minute for [`play`](Self::play), and searches outlast every
+    /// that is a minute for [`play`](Self::play), and searches and stories outlast every
     /// [tolerance](super::Property::tolerate).
     ///
     /// [`check`](Self::check) and [`search`](Self::search) take it in place of their default.
@@ -64,6 +64,16 @@ impl Lab {
     pub(super) fn refused(mut self, why: String) -> Self {
         self.scenario = self.scenario.and(Err(Error::Scenario(why)));
         self
+    }
+
+    /// Returns how long a node has to be away to outlast every tolerance. None if there is no
+    /// tolerance, or if the lab has a [`lasting`](Self::lasting) of its own.
+    #[doc(hidden)]
+    pub fn outlasting_ns(&self) -> Option<u64> {
+        let scenario = self.scenario().ok()?;
+        let is_kept = self.lasting_ns.is_some();
+        let lasting_ns = tolerance::lasting_ns(&scenario, LASTING_NS, is_kept);
+        (lasting_ns != LASTING_NS).then_some(lasting_ns)
     }
 
     /// Returns how long the failures of a search last that asks for `asked_ns`.

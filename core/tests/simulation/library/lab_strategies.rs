@@ -196,7 +196,7 @@ fn a_late_notice_is_found() {
     assert!(Lab::new(LATE).play(&[Operation::outage("w1")]).is_ok());
     assert_shrinks_to(
         &stories_on(&Lab::new(LATE), 3),
-        "[outage w1] with choices: [{choice: loss-noticed, of: w1, is: latest}]",
+        "[outage w1] lasting 2m20s with choices: [{choice: loss-noticed, of: w1, is: latest}]",
     );
 }
 
@@ -220,7 +220,8 @@ fn a_cluster_shrinks_to_the_fewest_nodes() {
     let lab_of = |cluster| web(cluster, "{}").always(served.clone());
     assert_shrinks_to(
         &stories(clusters(2..=6), lab_of, 3),
-        "[outage w1] on [manager manager×1 drain, worker w1 zone=a 4GiB, worker w2 zone=b 4GiB]",
+        "[outage w1] on [manager manager×1 drain, worker w1 zone=a 4GiB, worker w2 zone=b 4GiB] \
+         lasting 2m10s",
     );
 }
 
@@ -234,7 +235,7 @@ fn the_outage_of_a_zone_shrinks_to_that_of_a_node_with_its_choice() {
     assert_shrinks_to(
         &stories(clusters(2..=6), lab_of, 3),
         "[outage w1] on [manager manager×1 drain, worker w1 zone=a 4GiB, worker w2 zone=b 4GiB] \
-         with choices: [{choice: loss-noticed, of: w1, is: latest}]",
+         lasting 2m20s with choices: [{choice: loss-noticed, of: w1, is: latest}]",
     );
 }
 

@@ -13,6 +13,7 @@ use proptest::test_runner::TestRunner;
 use super::chance;
 use super::machines::FullClusterBias;
 use super::shrink::{CandidateSource, CandidateTree, replaced, shorter};
+use crate::base::units::Duration;
 use crate::tools::check::operations::left_out;
 use crate::tools::lab::{
     Choice, ClusterBuilder, Error, Lab, OpenChance, Operation, OperationKind, Session,
@@ -172,7 +173,8 @@ fn playable_sequence(
 pub struct LabStory {
     /// The generated cluster. Empty if the case comes from [`stories_on`].
     pub cluster: ClusterBuilder,
-    /// The lab, with the ties, delays and races in `choices` already applied.
+    /// The lab, with the ties, delays and races in `choices` already applied, and with a
+    /// [`lasting`](Lab::lasting) above its tolerances unless it had one.
     pub lab: Lab,
     /// The operations in their order.
     pub operations: Vec<Operation>,
@@ -343,6 +345,9 @@ impl fmt::Debug for LabStory {
         if cluster != "[]" {
             write!(f, " on {cluster}")?;
         }
+        if let Some(lasting_ns) = self.stage.outlasting_ns {
+            write!(f, " lasting {}", Duration(lasting_ns))?;
+        }
         if !self.choices.is_empty() {
             let choices: Vec<String> = self.choices.iter().map(Choice::to_string).collect();
             write!(f, " with choices: [{}]", choices.join(", "))?;
@@ -367,16 +372,22 @@ struct StoryStage {
     /// Why no operation is possible, if none is.
     why_empty: Option<String>,
     open: OpenChance,
+    /// How long a node is away, if a tolerance has decided that.
+    outlasting_ns: Option<u64>,
 }
 
 impl StoryStage {
-    fn new(lab: Lab, cluster: ClusterBuilder) -> Arc<Self> {
+    fn new(mut lab: Lab, cluster: ClusterBuilder) -> Arc<Self> {
+        let outlasting_ns = lab.outlasting_ns();
+        lab.lasting_ns = lab.lasting_ns.or(outlasting_ns);
+
         let possible = possible_operations(&lab);
         Arc::new(Self {
             machines: lab.machine_names(),
             why_empty: possible.as_ref().err().cloned(),
             operations: possible.unwrap_or_default(),
             open: lab.open_chance().unwrap_or_default(),
+            outlasting_ns,
             cluster,
             lab,
         })
