@@ -27,6 +27,7 @@ pub mod loader;
 mod many;
 mod mask;
 mod output;
+mod patch;
 mod placeholders;
 mod plugin;
 mod progress;

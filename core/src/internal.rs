@@ -58,8 +58,7 @@ pub mod check {
     pub use crate::tools::check::conclusion::report::Extent;
     pub use crate::tools::check::conclusion::table::{ServiceCell, ServiceHarm};
     pub use crate::tools::check::conclusion::{
-        ListedSearch, RemedyJob, ReportRequest, ReviewedInput, SearchReport, conclude,
-        conclude_in_full,
+        ListedSearch, ReportRequest, ReviewedInput, SearchReport, conclude, conclude_in_full,
     };
     pub use crate::tools::check::failures::batch::CaseBatch;
     pub use crate::tools::check::failures::check::{CaseResult, Check, Search};

@@ -38,7 +38,7 @@ jobs:
           ~/.swarmlab/bin/swarmlab plan shop.yml --against cluster.yaml --accepted accepted.yml --fail-on high
           --format github --report plan.md --save rehearsal.yaml
       - name: Check
-        run: ~/.swarmlab/bin/swarmlab check rehearsal.yaml --accepted accepted.yml --format github
+        run: ~/.swarmlab/bin/swarmlab check rehearsal.yaml --moments 1 --accepted accepted.yml --format github
       - name: Summary
         if: always() && hashFiles('plan.md') != ''
         run: cat plan.md >> "$GITHUB_STEP_SUMMARY"

@@ -21,7 +21,7 @@ class Search:
     faults: int = 1
     """The maximum number of simultaneous faults."""
     kinds: Sequence[str] | None = None
-    """Such as `["crash", "partition"]`. By default those of `swarmlab check`, except `reboot`."""
+    """Such as `["crash", "partition"]`. By default those of `swarmlab check`."""
     lasting: Duration = "1m"
     moments: int = 16
     """The maximum number of moments at which each fault is tried."""
@@ -34,7 +34,7 @@ class Search:
     only_expected: bool = False
     """Check only the scenario's own expectations."""
     remedies: bool = True
-    """Test changes against the worst findings."""
+    """Look for fixes, and test them together."""
     random_runs: int | None = None
     """The number of random runs in all, on top of `runs`. By default, each failure gets 20."""
 

@@ -4,7 +4,6 @@ import subprocess
 import sys
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
 import pytest
 
@@ -27,15 +26,6 @@ services:
       replicas: ${REPLICAS:-3}
 """
 Program = Callable[[str], str]
-
-
-def without_joint_test(result: dict[str, Any]) -> dict[str, Any]:
-    """Drops what the program adds by testing its fixes together, which the library does not do."""
-    result["verdict"].pop("fixes", None)
-    for finding in result["verdict"]["findings"]:
-        for key in ["change", "rejected"]:
-            finding.get("review", {}).pop(key, None)
-    return result
 
 
 @pytest.fixture(autouse=True)

@@ -7,7 +7,7 @@ from pathlib import Path
 import pandas
 import polars
 import pytest
-from conftest import Program, without_joint_test
+from conftest import Program
 
 from docker_swarmlab import Lab, RecordError, Search, check, sweep
 
@@ -59,7 +59,7 @@ def test_findings_equal_those_of_the_program(lab: Lab, program: Program) -> None
     findings = check(lab, resume="runs.jsonl")
     assert not findings
     printed = json.loads(program("check scenario.yaml --format json"))
-    assert without_joint_test(findings.data()) == without_joint_test(printed)
+    assert findings.data() == printed
     assert {it.kind for it in findings.verdict.findings} == {"expected", "quorum"}
     records = program("check scenario.yaml --format jsonl")
     assert Path("runs.jsonl").read_text() == records

@@ -5,7 +5,7 @@ import pickle
 from pathlib import Path
 
 import pytest
-from conftest import Program, without_joint_test
+from conftest import Program
 from hypothesis import find, given, settings
 
 from docker_swarmlab import (
@@ -105,7 +105,7 @@ def test_the_search_equals_that_of_the_program(lab: Lab, program: Program) -> No
     line = "check scenario.yaml --depth 2 --only-expected --format"
     findings = search(lab, SequenceSearch(2, only_expected=True), resume="runs.jsonl")
     printed = json.loads(program(f"{line} json"))
-    assert without_joint_test(findings.data()) == without_joint_test(printed)
+    assert findings.data() == printed
     assert Path("runs.jsonl").read_text() == program(f"{line} jsonl")
     assert not findings
     [story] = findings.counterexamples

@@ -141,8 +141,8 @@ impl Search {
         to_json(&findings.and_then(|it| it.client_remedy(promise)))
     }
 
-    /// After `sheet`: tests changes of the swarm against the worst findings. The JSON of an array
-    /// of `CheckRemedy`.
+    /// After `sheet`: looks for fixes, and tests them together. The JSON of an array of
+    /// `CheckRemedy`.
     pub fn remedies(&mut self) -> String {
         let remedies = self.findings.as_mut().map(|findings| {
             findings.try_remedies(&|_, _| true);

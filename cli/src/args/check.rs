@@ -41,6 +41,7 @@ Exit codes:
 const SEARCH: &str = "What to try";
 
 #[derive(Debug, Args)]
+#[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub(crate) struct Check {
     #[command(flatten)]
     pub(crate) inputs: super::Inputs,
@@ -96,6 +97,9 @@ pub(crate) struct Check {
     /// Also write the result to a file: .html, .md, .xml (JUnit), .json or .txt
     #[arg(long, value_name = "FILE", value_parser = report_file)]
     pub(crate) report: Vec<ReportFile>,
+    /// Print the tested fixes of stack files as a patch for git apply; no file is changed
+    #[arg(long, conflicts_with_all = ["format", "quiet", "no_remedies", "shard"], help_heading = OUTPUT)]
+    pub(crate) diff: bool,
     /// Print a shorter report, without what to do
     #[arg(long, short)]
     pub(crate) quiet: bool,

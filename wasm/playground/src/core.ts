@@ -745,9 +745,9 @@ export type Fingerprint = string;
 
 /** The fixes that a check advises, the most important first. */
 export interface FixPlan {
-  /** The fixes. If they were tested together, a service has at most one. */
+  /** The fixes. A service has one, and a second for the changes that may lose its data. */
   fixes: PlannedFix[];
-  /** The check with all of the fixes. Absent if there is none, or if each was tested alone. */
+  /** The check with all of the fixes. Absent if there is none. */
   together: JointTest | null;
   /** The findings against which changes were tried in vain. */
   unfixed: UnfixedFinding[];

@@ -6,8 +6,8 @@ use std::io::{self, Write as _};
 use std::path::Path;
 
 use swarmlab_core::internal::check::{
-    CaseBatch, Extent, Kind, ListedSearch, RemedyJob, ReportRequest, ReviewedInput, Search,
-    SearchReport, SequenceBatch, SequenceSearch, conclude,
+    CaseBatch, Extent, ListedSearch, ReportRequest, ReviewedInput, Search, SearchReport,
+    SequenceBatch, SequenceSearch, conclude,
 };
 use swarmlab_core::internal::mask::Audience;
 use swarmlab_core::internal::project::{StackProject, StackReview};
@@ -27,7 +27,7 @@ use crate::placeholders;
 use crate::report;
 use crate::run_input::input_words;
 use crate::subject::Subject;
-use crate::{claims, cluster, files, records};
+use crate::{claims, cluster, files, mask, patch, records};
 
 const TEXT: CheckFormat = CheckFormat::Report(ReportFormat::Text);
 
@@ -60,6 +60,13 @@ pub(crate) fn run(
     else {
         return Ok(ExitCode::Input);
     };
+
+    if arguments.diff && subject.project.is_none() {
+        return Err(io::Error::other(
+            "--diff patches stack files, and none is given. Without --diff, the report has the \
+             --set for each fix of a scenario",
+        ));
+    }
 
     batch::warn_of_images(&subject.input, &subject.scenario, &[]);
 
@@ -166,15 +173,11 @@ fn writes_files(arguments: &args::Check) -> bool {
 }
 
 fn failure_search(arguments: &args::Check, subject: &Subject) -> Search {
-    let mut kinds = arguments.kind.clone();
-    if arguments.kind.is_empty() {
-        kinds = Search::default().kinds;
-        let project = subject.project.as_ref();
-        if project.is_some_and(StackProject::has_generated_labels) {
-            // Nodes that share a generated label do not fail together.
-            kinds.retain(|kind| *kind != Kind::Zone);
-        }
-    }
+    let kinds = match &subject.project {
+        _ if !arguments.kind.is_empty() => arguments.kind.clone(),
+        Some(project) => project.default_kinds(),
+        None => Search::default().kinds,
+    };
 
     let moment_count_max = match arguments.moments {
         Some(count) => count.into(),
@@ -250,26 +253,8 @@ impl ReportRequest for CheckReport<'_> {
         !self.arguments.detail.no_remedies && !self.arguments.quiet
     }
 
-    fn tests_fixes_alone(&self) -> bool {
-        let arguments = self.arguments;
-        let mut formats = arguments.report.iter().map(|file| file.format);
-        arguments.format == CheckFormat::Report(ReportFormat::Json)
-            || formats.any(|format| format == ReportFormat::Json)
-    }
-
-    fn tests_fixes_together(&self) -> bool {
-        true
-    }
-
     fn goes_on(&self, _: usize, _: usize) -> bool {
         !batch::is_interrupted()
-    }
-
-    fn each_remedy<T: Send>(&self, count: usize, remedy: RemedyJob<'_, T>) -> Vec<T> {
-        let indexes: Vec<usize> = (0..count).collect();
-        crate::many::map(&indexes, |&index| {
-            remedy(index, &|_, _| !batch::is_interrupted())
-        })
     }
 
     fn review(&self, verdict: &mut Verdict) -> io::Result<()> {
@@ -452,6 +437,26 @@ impl CheckReport<'_> {
         document
     }
 
+    /// Writes the fixes as a patch to standard output, and what that leaves to standard error.
+    fn write_patch(&self, verdict: &Verdict) -> io::Result<()> {
+        let project = self.subject.project.clone().unwrap_or_default();
+        let fixed_files = project
+            .files_with_fixes(verdict, &mask::current())
+            .map_err(mask::error_of)?;
+        patch::write(&fixed_files)?;
+
+        let result = if verdict.passes { "passes" } else { "fails" };
+        let rest = if fixed_files.is_empty() {
+            "There is no fix that a patch can safely make. Without --diff, the report says what \
+             to do."
+        } else {
+            "The patch has only the fixes that are known to be safe, so check again after you \
+             apply it."
+        };
+        complain!("The check {result}. {rest}");
+        Ok(())
+    }
+
     /// Writes the report to its files and to standard output, and the scenarios of `--keep`.
     fn write(&self, findings: &impl SearchReport) -> io::Result<()> {
         let arguments = self.arguments;
@@ -462,6 +467,7 @@ impl CheckReport<'_> {
 
         let mut out = output::stdout(self.color);
         match arguments.format {
+            _ if arguments.diff => self.write_patch(findings.verdict())?,
             CheckFormat::Report(format) => {
                 report::print(&mut out, &self.printed_document(findings), findings, format)?;
             }

@@ -194,6 +194,115 @@ expect: [{always: {from: 5s}, service: web, per: node, serving: {at_most: 1}}]";
     }
 }
 
+#[test]
+fn a_step_without_its_node_or_service_fails_a_scenario_with_expectations() {
+    let exit_codes = |step: &str, expectations: &str| {
+        let scenario = format!(
+            "cluster: {{managers: 1, workers: 2}}
+steps: [{{run: docker service create -d --name web nginx}}, {{at: 20s, {step}}}]
+expect: [{expectations}]"
+        );
+        let project = Project::of(&[("s.yaml", &scenario)]);
+        ["run -q s.yaml", "check -q --faults 0 s.yaml"].map(|line| project.run(line).1)
+    };
+
+    let runs = "{at: end, service: web, running: 1}";
+    let drain = "run: docker node update --availability drain wroker1";
+    for step in [drain, "run: docker service scale -d wbe=2", "kill: wbe.1"] {
+        assert!(!exit_codes(step, runs).contains(&Some(0)), "{step}");
+    }
+    assert_eq!(exit_codes(drain, ""), [Some(0); 2]);
+    assert_eq!(
+        exit_codes(&format!("{drain}, fails: true"), runs),
+        [Some(0); 2]
+    );
+
+    let reads = "{at: end, output_of: docker service ps wbe, exit_code: 1}";
+    assert_eq!(
+        exit_codes("run: docker service ps wbe", reads),
+        [Some(0); 2]
+    );
+}
+
+#[test]
+fn a_check_plays_the_commands_of_operations_unless_it_is_narrowed() {
+    let scenario = "cluster: {managers: 1, workers: 2}
+images: {'shop:2': {missing: true}}
+steps: [{run: docker service create -d --name web --mode global shop:1}]
+operations: {commands: ['docker service update -d --image shop:2 --update-parallelism 0 web']}
+expect: [{always: {from: 20s}, service: web, serving: {at_least: 1}}]";
+    let project = Project::of(&[("s.yaml", scenario)]);
+    let line = "check s.yaml --runs 50 --only-expected --no-remedies";
+
+    let (report, code) = project.run(&format!("{line} --keep kept"));
+    assert_eq!(code, Some(1), "{report}");
+    assert!(report.contains("--image shop:2"), "{report}");
+    let mut kept = std::fs::read_dir(project.0.path().join("kept")).expect("a folder");
+    let kept = kept.next().expect("a counterexample").expect("a file");
+    let replay = format!("run -q kept/{}", kept.file_name().display());
+    assert_eq!(project.run(&replay).1, Some(1));
+
+    for narrowing in ["--kind kill", "--faults 0"] {
+        assert_eq!(project.run(&format!("{line} {narrowing}")).1, Some(0));
+    }
+}
+
+#[test]
+fn a_passing_run_says_that_it_played_one_order_of_ties() {
+    let mentions_ties = |flags: &str| {
+        let scenario = format!(
+            "cluster: {{managers: 1, workers: 2}}
+steps: [{{run: docker service create -d --name api {flags} nginx}}]
+expect: [{{at: end, service: api, running: 1}}]"
+        );
+        let report = Project::of(&[("s.yaml", &scenario)]).words("run -q s.yaml");
+        report.contains("one order of the ties")
+    };
+    assert!(mentions_ties(""));
+    assert!(!mentions_ties("--constraint node.hostname==worker1"));
+}
+
+#[test]
+fn a_step_that_an_election_refuses_is_no_failure_to_recover() {
+    let scenario = "cluster: {managers: 3, workers: 3}
+steps:
+  - run: docker service create -d --name web --replicas 4 nginx
+  - {at: 30s, run: docker service scale -d web=6}
+  - {at: 105s, run: docker service scale -d web=4}";
+    let project = Project::of(&[("s.yaml", scenario)]);
+    let (report, code) = project.run("check s.yaml --kind partition --no-remedies");
+    assert_eq!(code, Some(0), "{report}");
+}
+
+#[test]
+fn the_patch_of_a_check_has_the_fixes_of_lint_and_those_for_failures() {
+    let text = "services:
+  web:
+    image: nginx:1.27
+    ports: ['80:80']
+  db:
+    image: postgres:16
+    environment: {POSTGRES_PASSWORD_FILE: /run/secrets/key}
+    volumes: ['data:/var/lib/postgresql/data']
+volumes: {data: {}}
+";
+    let project = Project::of(&[("s.yml", text)]);
+    let added = |line: &str| -> Vec<String> {
+        let (patch, _) = project.run(line);
+        let lines = patch.lines().filter_map(|it| it.strip_prefix("+ "));
+        lines.map(|it| it.trim().to_owned()).collect()
+    };
+
+    let of_lint = added("lint s.yml --diff");
+    let of_check = added("check s.yml --runs 100 --diff");
+    assert!(!of_lint.is_empty());
+    assert!(
+        of_lint.iter().all(|it| of_check.contains(it)),
+        "{of_check:?}"
+    );
+    assert!(of_check.contains(&"replicas: 2".to_owned()), "{of_check:?}");
+}
+
 proptest! {
     #![proptest_config(ProptestConfig {
         failure_persistence: None,

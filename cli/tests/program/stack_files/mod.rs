@@ -2,6 +2,7 @@
 
 mod accepted;
 mod defects;
+mod doors;
 mod facts;
 mod folders;
 mod gating;

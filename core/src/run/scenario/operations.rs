@@ -322,7 +322,7 @@ pub(super) struct OperationsFile {
     /// Leave these out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     except: Vec<String>,
-    /// Commands to try as operations of their own.
+    /// Commands to try as operations of their own. `check` plays them also without `--depth`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     commands: Vec<String>,
     /// How many outages and maintenances may overlap. By default, one ends before the next begins.

@@ -183,15 +183,15 @@ fn the_verdict_says_what_was_tried() {
         ! No requirement broke in 6 directed runs (a sample of placements and timings) and 2 random runs
         It played 8 runs, a sample of placements and timings. Each run had one failure (crash), repaired
         after 2m25s.
-        ! The check passes.
+        ✓ The check passes.
         ✗ 1 of 1 requirements break. The search played 11 directed runs (a sample of placements and timings)
         and 0 random runs
         Its 87 runs cover every placement, with the earliest and latest timings. Each run had one failure
         (crash), repaired after 2m21s.
         ✗ The check fails.
-        ! No requirement broke in a sample of 1 seed
+        ✓ No requirement broke in a sample of 1 seed
         It played a sample of 1 seed. Each run had one failure (crash), repaired after 2m21s.
-        ! The check passes.
+        ✓ The check passes.
         ✗ No requirement was tested: not decided
         Its 95 runs cover every placement, with the earliest and latest timings. Each run had one failure
         (crash), repaired after 1m0s.
@@ -240,7 +240,7 @@ expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]",
               To try it in the simulator, add:
                   --set web.placement-pref-add=spread=node.labels.zone
               Cost: it takes a forced update of web to move its tasks.
-          Each fix was tested alone, by repeating the check with it.
+          The fix was tested with every placement in 120 runs. Afterwards, the check passes.
 
           `--all` shows the whole report.
 

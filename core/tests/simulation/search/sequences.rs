@@ -105,9 +105,9 @@ fn a_search_says_what_it_has_covered() {
 
         Search for sequences of operations
 
-        ! No requirement broke in a sample of 3 seeds
+        ✓ No requirement broke in a sample of 3 seeds
 
-          `web: serving at least 1` held.
+          ✓ `web: serving at least 1` held.
 
         The search covers all 273 sequences of up to 2 operations. Its operations: maintain w1, w2,
         new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node is

@@ -9,11 +9,11 @@ use crate::run::report::certainty::Certainty;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub(crate) struct FixPlan {
-    /// The fixes. If they were tested together, a service has at most one.
+    /// The fixes. A service has one, and a second for the changes that may lose its data.
     pub(crate) fixes: Vec<PlannedFix>,
     /// The findings against which changes were tried in vain.
     pub(crate) unfixed: Vec<UnfixedFinding>,
-    /// The check with all of the fixes. Absent if there is none, or if each was tested alone.
+    /// The check with all of the fixes. Absent if there is none.
     pub(crate) together: Option<JointTest>,
 }
 
@@ -73,6 +73,20 @@ impl FixPlan {
     pub(crate) fn removes(&self, id: &str) -> bool {
         let mut removed = self.fixes.iter().flat_map(PlannedFix::finding_ids);
         removed.any(|it| it == id)
+    }
+
+    /// Returns each chosen change after its service and the ID of its finding.
+    pub(crate) fn changes(&self) -> impl Iterator<Item = (Option<&str>, &str, &Advice)> {
+        self.fixes.iter().flat_map(|fix| {
+            let changes = fix.answers.iter().zip(&fix.changes_by_answer);
+            changes.map(|(id, change)| (fix.service.as_deref(), id.as_str(), change))
+        })
+    }
+
+    /// Returns the change that was chosen for the finding with this ID.
+    pub(crate) fn change_for(&self, id: &str) -> Option<&Advice> {
+        let mut changes = self.changes();
+        changes.find_map(|(_, answered, change)| (answered == id).then_some(change))
     }
 
     /// Returns the changes that were tried in vain against the finding with this ID.

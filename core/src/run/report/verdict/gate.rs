@@ -4,8 +4,8 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use super::Verdict;
 use super::failing::FindingGround;
+use super::{Verdict, append_new};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::run::report::accepted::AcceptedFindings;
 use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, TestCase};
@@ -66,6 +66,26 @@ impl Verdict {
                 Some(known) if finding.ground == FindingGround::Mistake => known.note_mistake(),
                 Some(_) => {}
                 None => self.findings.push(finding),
+            }
+        }
+        self.apply_rule();
+    }
+
+    /// Adds the errors and findings of a further search of the same scenario. Of two findings with
+    /// one ID, the first stays unless only the second fails.
+    pub(crate) fn add_harm_of(&mut self, other: &Self) {
+        append_new(&mut self.errors, other.errors.clone());
+        append_new(&mut self.not_simulated, other.not_simulated.clone());
+        if other.is_aborted {
+            append_new(&mut self.cut_short, other.cut_short.clone());
+            self.is_aborted = true;
+        }
+
+        for finding in &other.findings {
+            match self.findings.iter_mut().find(|it| it.id == finding.id) {
+                Some(known) if finding.fails && !known.fails => known.clone_from(finding),
+                Some(_) => {}
+                None => self.findings.push(finding.clone()),
             }
         }
         self.apply_rule();

@@ -93,6 +93,9 @@ pub struct Verdict {
     /// Sentences that name the built-in requirements which no run of a search has broken.
     #[serde(skip)]
     pub(crate) held_built_in: Vec<String>,
+    /// How many entries of `cut_short` only say that a search was a sample.
+    #[serde(skip)]
+    sample_note_count: usize,
     /// The commands that failed while the cluster was being set up.
     #[serde(skip)]
     setup: Vec<String>,
@@ -156,6 +159,7 @@ impl Verdict {
             fixes: None,
             held_expectations: Vec::new(),
             held_built_in: Vec::new(),
+            sample_note_count: 0,
             setup: Vec::new(),
             errors: Vec::new(),
             is_aborted: false,
@@ -299,12 +303,23 @@ impl Verdict {
         }
     }
 
+    /// Notes what a search has left out because it is a sample. That does not weaken its pass.
+    pub(crate) fn note_sample(&mut self, note: String) {
+        self.cut_short.push(note);
+        self.sample_note_count += 1;
+    }
+
+    /// Whether more is left open than any sample leaves.
+    pub(crate) const fn has_open_questions(&self) -> bool {
+        self.cut_short.len() > self.sample_note_count
+    }
+
     /// Records how thorough a search was. If it was a sample and `is_any_sampled` is set, also
     /// notes what was not tested. Call this last, once it is known whether the search was aborted.
     pub(crate) fn set_certainty(&mut self, certainty: Certainty, is_any_sampled: bool) {
         let certainty = certainty.unless_aborted(self.is_aborted);
         if is_any_sampled && let Some(note) = certainty.sample_note() {
-            self.cut_short.push(note.to_owned());
+            self.note_sample(note.to_owned());
         }
         self.certainty = Some(certainty);
     }

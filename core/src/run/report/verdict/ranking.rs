@@ -207,10 +207,8 @@ impl Verdict {
     /// Records the fixes that a check advises, and notes each on its findings. An empty plan is
     /// dropped.
     pub(crate) fn set_fixes(&mut self, plan: FixPlan) {
-        for fix in &plan.fixes {
-            for (id, change) in fix.answers.iter().zip(&fix.changes_by_answer) {
-                self.note_trial(&|it| it.id == *id, Some(change), &[]);
-            }
+        for (_, id, change) in plan.changes() {
+            self.note_trial(&|it| it.id == id, Some(change), &[]);
         }
         for unfixed in &plan.unfixed {
             self.note_trial(&|it| it.id == unfixed.id, None, &unfixed.rejected);

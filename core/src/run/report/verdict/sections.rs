@@ -26,7 +26,7 @@ impl Verdict {
     /// open.
     pub(crate) fn held_item(&self, sentence: &str) -> ListItem {
         ListItem {
-            verdict: self.cut_short.is_empty().then_some(Rating::Good),
+            verdict: (!self.has_open_questions()).then_some(Rating::Good),
             ..ListItem::new(sentence)
         }
     }
@@ -139,7 +139,7 @@ impl Verdict {
 
         if !self.passes {
             document.verdict = Rating::Bad;
-        } else if !self.cut_short.is_empty() {
+        } else if self.has_open_questions() {
             document.verdict = document.verdict.max(Rating::Warning);
         }
 

@@ -289,9 +289,12 @@ impl TrialCluster<'_> {
             costs.push(drain_cost(change, service, with_change.waiting_count));
         }
         if adds_nodes {
-            costs.push(format!(
-                "it needs more machines, so the test had a cluster of {count} nodes"
-            ));
+            // The cluster of a stack file is generated with room to spare, so its size is no need.
+            costs.push(if self.input.takes_settings() {
+                format!("it needs more machines, so the test had a cluster of {count} nodes")
+            } else {
+                format!("its tasks take more nodes, so the test generated a cluster of {count}")
+            });
         }
 
         costs.extend(command_costs);

@@ -5,7 +5,7 @@
 //! that is as bad, the next change for that finding takes its place, and the search begins again.
 
 use super::overview::{CheckAnswer, findings_to_fix};
-use super::remedies::{RemedySearch, RepeatedSearch, SearchedCluster, SearchedNeed};
+use super::remedies::{FindingTrials, RemedySearch, RepeatedSearch, SearchedCluster, SearchedNeed};
 use super::{ReportRequest, ReviewedInput};
 use crate::base::collections::{FlatSet, VecDeque};
 use crate::run::report::finding::{
@@ -13,10 +13,12 @@ use crate::run::report::finding::{
 };
 use crate::run::report::verdict::Verdict;
 use crate::run::simulation::Simulation;
+use crate::tools::advice::rehearse::next_second;
 use crate::tools::advice::remedy::{
     ChosenChange, ProbedChange, RemedyChange, RemedyInput, RemedyNeed, ScenarioInput, TrialCluster,
     TrialFailure, Trials,
 };
+use crate::tools::check::operations::tree::Coverage;
 use crate::tools::check::rounds::GoOn;
 
 /// The most findings that get a fix. The others keep their untested advice.
@@ -64,28 +66,56 @@ struct FixPlanner<'p, S> {
     should_continue: GoOn<'p>,
 }
 
+/// The result of the planner.
+pub(crate) struct TestedFixes {
+    pub(crate) plan: FixPlan,
+    /// What was tried against each finding, the worst first.
+    pub(crate) by_finding: Vec<FindingTrials>,
+}
+
 /// Returns the fixes for the findings of a search, tested together. None if the search wants no
 /// fixes or is interrupted.
 pub(crate) fn plan_fixes(
     search: &impl RemedySearch,
     request: &impl ReportRequest,
-) -> Option<FixPlan> {
-    let (scenario, budget) = search.subject()?;
-    let findings = findings_to_fix(search.verdict(), search.table());
-    if findings.is_empty() {
-        return None;
-    }
-
+) -> Option<TestedFixes> {
     let input: &dyn RemedyInput = match request.input() {
         Some(ReviewedInput(input)) => input,
         None => &ScenarioInput,
     };
+    let findings = findings_to_fix(search.verdict(), search.table());
+    let needs = findings.into_iter().map(RemedyNeed::of).collect();
+    plan_for(search, input, needs, &|done, known| {
+        request.goes_on(done, known)
+    })
+}
+
+/// Plans a fix for the one finding that a user of the playground has asked about.
+pub(crate) fn plan_one_fix<'n>(
+    search: &'n impl RemedySearch,
+    need: RemedyNeed<'n>,
+    should_continue: GoOn<'_>,
+) -> Option<FindingTrials> {
+    let mut tested = plan_for(search, &ScenarioInput, vec![need], should_continue)?;
+    tested.by_finding.pop()
+}
+
+fn plan_for<'n>(
+    search: &'n impl RemedySearch,
+    input: &dyn RemedyInput,
+    needs: Vec<RemedyNeed<'n>>,
+    should_continue: GoOn<'_>,
+) -> Option<TestedFixes> {
+    if needs.is_empty() {
+        return None;
+    }
+    let (scenario, budget) = search.subject()?;
     let cluster = SearchedCluster::new(scenario, budget)?;
     let unchanged = cluster.unchanged(input, search.verdict());
 
-    let needs = findings
+    let needs = needs
         .into_iter()
-        .filter_map(|finding| SearchedNeed::new(search, RemedyNeed::of(finding), &cluster));
+        .filter_map(|need| SearchedNeed::new(search, need, &cluster));
     let slots = needs.map(|searched| FixSlot {
         candidates: unchanged.candidates(&searched.need).into(),
         searched,
@@ -104,13 +134,13 @@ pub(crate) fn plan_fixes(
         unchanged,
         slots,
         failures: Vec::new(),
-        should_continue: &|done, known| request.goes_on(done, known),
+        should_continue,
     };
     planner.plan()
 }
 
 impl<S: RemedySearch> FixPlanner<'_, S> {
-    fn plan(mut self) -> Option<FixPlan> {
+    fn plan(mut self) -> Option<TestedFixes> {
         let mut search_count = 0;
         loop {
             if search_count < SEARCH_COUNT_MAX {
@@ -120,12 +150,17 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
                 }
             }
             if self.changes().is_empty() {
-                return Some(self.plan_without_fixes());
+                let plan = self.plan_without_fixes();
+                return Some(self.into_result(plan, None));
             }
 
             search_count += 1;
             match self.search_together() {
-                JointResult::Passed(after, advice) => return Some(self.finish(*after, advice)),
+                JointResult::Passed(after, advice) => {
+                    let coverage = after.coverage;
+                    let plan = self.finish(*after, advice);
+                    return Some(self.into_result(plan, coverage));
+                }
                 JointResult::Failed(failures) => {
                     for (index, why) in failures {
                         self.reject(index, why);
@@ -134,6 +169,32 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
                 JointResult::Interrupted => return None,
             }
         }
+    }
+
+    /// Returns a plan with what was tried against each finding. `coverage` is that of the search
+    /// with all fixes.
+    fn into_result(self, plan: FixPlan, coverage: Option<Coverage>) -> TestedFixes {
+        let mut by_finding = Vec::new();
+        for slot in self.slots {
+            let finding = slot.searched.need.finding;
+            let mut trials = slot.failed;
+            match slot.chosen.zip(plan.change_for(&finding.id)) {
+                Some(((change, _), advice)) => trials.found = Some((change, advice.clone())),
+                None => {
+                    for change in &slot.candidates {
+                        self.unchanged
+                            .note_failure(&mut trials, change, TrialFailure::Untried);
+                    }
+                }
+            }
+            by_finding.push(FindingTrials {
+                requirement: slot.searched.requirement_index,
+                trials,
+                coverage,
+                idle_at: next_second(&self.cluster.settled),
+            });
+        }
+        TestedFixes { plan, by_finding }
     }
 
     /// Returns the chosen changes, each once.

@@ -28,7 +28,6 @@ use serde::Serialize;
 
 use self::failures::document::document;
 use self::failures::findings::Findings;
-use self::fix_plan::plan_fixes;
 pub use self::listed::ListedSearch;
 use self::odds::measure_slow_node_odds;
 use self::operations::findings::SequenceFindings;
@@ -69,18 +68,6 @@ pub trait ReportRequest {
     /// Whether remedies are tested.
     fn tries_remedies(&self) -> bool;
 
-    /// Whether each remedy is tested alone, as the `remedies` of the JSON have them. This only
-    /// counts if remedies are tested.
-    fn tests_fixes_alone(&self) -> bool {
-        true
-    }
-
-    /// Whether the fixes that a report lists are tested together. This only counts if remedies are
-    /// tested.
-    fn tests_fixes_together(&self) -> bool {
-        false
-    }
-
     /// Called before each run that tests a remedy, with the numbers of finished and known runs.
     /// False stops the test.
     fn goes_on(&self, done: usize, known: usize) -> bool;
@@ -96,17 +83,7 @@ pub trait ReportRequest {
     fn input(&self) -> Option<ReviewedInput<'_>> {
         None
     }
-
-    /// Calls `remedy` for each index below `count`. A caller with threads can do that in parallel.
-    fn each_remedy<T: Send>(&self, count: usize, remedy: RemedyJob<'_, T>) -> Vec<T> {
-        (0..count)
-            .map(|index| remedy(index, &|done, known| self.goes_on(done, known)))
-            .collect()
-    }
 }
-
-/// Tests remedies for the finding with an index.
-pub type RemedyJob<'j, T> = &'j (dyn Fn(usize, GoOn<'_>) -> T + Sync);
 
 /// The stack files or the scenario of a command, from `StackReview::as_input`.
 #[derive(Clone, Copy)]
@@ -181,7 +158,7 @@ pub fn conclude_in_full<S: PlayedSearch>(
     findings
 }
 
-pub(crate) struct FullRequest<'f>(pub(crate) Option<GoOn<'f>>);
+struct FullRequest<'f>(Option<GoOn<'f>>);
 
 impl ReportRequest for FullRequest<'_> {
     type Error = Infallible;
@@ -235,19 +212,12 @@ impl PlayedSearch for Check {
         measure_slow_node_odds(&mut findings.verdict, &findings.origins, &mut runner);
 
         findings.note_counterexamples();
+        findings.note_counterexamples_of_commands();
         if shows_causes(&findings.verdict, request.extent()) {
             findings.explain();
         }
-        if !request.tries_remedies() {
-            return;
-        }
-        if request.tests_fixes_alone() {
-            findings.add_remedies(request);
-        }
-        if request.tests_fixes_together()
-            && let Some(plan) = plan_fixes(findings, request)
-        {
-            findings.verdict.set_fixes(plan);
+        if request.tries_remedies() {
+            findings.add_fixes(request);
         }
     }
 }
@@ -305,11 +275,8 @@ impl PlayedSearch for SequenceBatch {
         if shows_causes(&findings.verdict, request.extent()) {
             self.explain(findings);
         }
-        if request.tries_remedies() && request.tests_fixes_alone() {
-            self.add_remedies(findings, request);
-        }
-        if request.tries_remedies() && request.tests_fixes_together() {
-            self.add_fix_plan(findings, request);
+        if request.tries_remedies() {
+            self.add_fixes(findings, request);
         }
     }
 }
@@ -336,14 +303,14 @@ impl SearchReport for Findings {
     }
 
     fn counterexamples(&self) -> Vec<(String, ParsedScenario)> {
-        self.promises
-            .iter()
-            .enumerate()
-            .filter_map(|(index, finding)| {
-                let scenario = self.kept(index, self.reported_failure_set(index))?;
-                Some((finding.promise.to_string(), scenario))
-            })
-            .collect()
+        let requirements = self.promises.iter().enumerate();
+        let scenarios = requirements.filter_map(|(index, finding)| {
+            let scenario = self
+                .kept(index, self.reported_failure_set(index))
+                .or_else(|| Some(self.broken_by_command(index)?.kept.clone()))?;
+            Some((finding.promise.to_string(), scenario))
+        });
+        scenarios.collect()
     }
 }
 

@@ -3,21 +3,18 @@
 
 use std::cell::OnceCell;
 
+use super::ListedSearch;
 use super::report::Extent;
 use super::table::ServiceTable;
-use super::{ListedSearch, ReportRequest, ReviewedInput};
 use crate::base::time::{SECOND, SimTime};
-use crate::run::report::finding::{
-    Advice, FindingKind, FixPlan, PlannedFix, RatedFinding, SwarmObserver, UnfixedFinding,
-};
+use crate::run::report::finding::{Advice, FindingKind, RatedFinding, SwarmObserver};
 use crate::run::report::verdict::Verdict;
-use crate::run::report::verdict::ranking::WORST_COUNT;
 use crate::run::scenario::{ParsedScenario, Step, When};
 use crate::run::simulation::{Budget, End, ExpectationOutcome, RunOptions, Simulation};
 use crate::swarm::Swarm;
 use crate::tools::advice::rehearse::{PATIENCE_NS, SettledCluster, next_second};
 use crate::tools::advice::remedy::{
-    RemedyChange, RemedyInput, RemedyNeed, ScenarioInput, TrialCluster, TrialFailure, Trials,
+    RemedyChange, RemedyInput, RemedyNeed, TrialCluster, TrialFailure, Trials,
 };
 use crate::tools::check::operations::tree::Coverage;
 use crate::tools::check::requirements::requirement::{MonitoredRequirement, Requirement};
@@ -30,8 +27,6 @@ pub(crate) trait RemedySearch: Sync {
     fn subject(&self) -> Option<(&ParsedScenario, Budget)>;
 
     fn verdict(&self) -> &Verdict;
-
-    fn run_count_max(&self) -> usize;
 
     /// Returns the broken requirements with their indexes, in the order of the report.
     fn broken(&self) -> Vec<(usize, &MonitoredRequirement)>;
@@ -94,11 +89,10 @@ impl From<TrialFailure> for StoppedSearch {
 
 /// The changes that were tested against one finding.
 pub(crate) struct FindingTrials {
-    pub(crate) finding: RatedFinding,
     /// The index of the finding's requirement.
     pub(crate) requirement: Option<usize>,
     pub(crate) trials: Trials,
-    /// The sequences that were searched with the change that helps.
+    /// The sequences that were searched with the fixes.
     pub(crate) coverage: Option<Coverage>,
     /// A time at which the cluster is idle, so that the change can be made.
     pub(crate) idle_at: SimTime,
@@ -110,136 +104,12 @@ impl FindingTrials {
     }
 }
 
-/// Returns the plan of fixes that were each tested alone.
-pub(crate) fn separate_fixes(tested: &[FindingTrials]) -> FixPlan {
-    let mut plan = FixPlan::default();
-    for FindingTrials {
-        finding, trials, ..
-    } in tested
-    {
-        let id = finding.id.clone();
-        let Some((change, advice)) = &trials.found else {
-            let rejected = trials.rejected.clone();
-            plan.unfixed.push(UnfixedFinding { id, rejected });
-            continue;
-        };
-
-        match plan
-            .fixes
-            .iter_mut()
-            .find(|it| it.change.what == advice.what)
-        {
-            Some(same) => same.answers.push(id),
-            None => plan.fixes.push(PlannedFix {
-                changes_by_answer: Vec::new(),
-                service: change.service().map(str::to_owned),
-                answers: vec![id],
-                also_removes: Vec::new(),
-                change: advice.clone(),
-                caveats: advice.caveats(),
-                group: plan.fixes.len(),
-            }),
-        }
-    }
-    plan
-}
-
-/// Tests remedies one by one for the findings that a report explains. Those are the worst ones of
-/// the reviewed input. A report with details goes on with the broken requirements, as far as
-/// `--runs` has room for a search for each.
-pub(crate) fn try_remedies(
-    search: &impl RemedySearch,
-    request: &impl ReportRequest,
-) -> Vec<FindingTrials> {
-    let mut wanted: Vec<(RatedFinding, &dyn RemedyInput)> = Vec::new();
-    if let Some(ReviewedInput(input)) = request.input() {
-        for finding in search.verdict().findings_to_remedy() {
-            wanted.push((finding, input));
-        }
-    }
-    if request.extent().has_details || request.input().is_none() {
-        add_broken_requirements(search, &mut wanted);
-    }
-
-    let trials = request.each_remedy(wanted.len(), &|index, should_continue| {
-        let (finding, input) = &wanted[index];
-        try_changes(search, *input, RemedyNeed::of(finding), should_continue)
-    });
-    trials.into_iter().flatten().collect()
-}
-
-/// Adds the main finding of each broken requirement to the findings that get a remedy, as far as
-/// `--runs` has room for a search for each.
-fn add_broken_requirements(
-    search: &impl RemedySearch,
-    wanted: &mut Vec<(RatedFinding, &dyn RemedyInput)>,
-) {
-    let verdict = search.verdict();
-    let runs_per_search = verdict.certainty.map_or(0, |it| it.runs + it.random_runs);
-    let search_count_max = search.run_count_max() as u64 / runs_per_search.max(1);
-
-    for (_, monitored) in search.broken() {
-        let has_room = wanted.len() < WORST_COUNT || (wanted.len() as u64) < search_count_max;
-        if !has_room {
-            return;
-        }
-
-        let main_finding = verdict.findings.iter().find(|finding| {
-            monitored.requirement.is_reported_as(finding)
-                && finding.place.is_none()
-                && wanted.iter().all(|(other, _)| other.id != finding.id)
-        });
-        if let Some(finding) = main_finding {
-            wanted.push((finding.clone(), &ScenarioInput));
-        }
-    }
-}
-
-/// Tests the changes that may remove the finding in `need`. None if no change can be tested.
-pub(crate) fn try_changes<'n>(
-    search: &'n impl RemedySearch,
-    input: &dyn RemedyInput,
-    need: RemedyNeed<'n>,
-    should_continue: GoOn<'_>,
-) -> Option<FindingTrials> {
-    let (scenario, budget) = search.subject()?;
-    let cluster = SearchedCluster::new(scenario, budget)?;
-    let searched = SearchedNeed::new(search, need, &cluster)?;
-    let unchanged = cluster.unchanged(input, search.verdict());
-
-    // Each change has to pass three tests: the counterexample, an update and drains on the settled
-    // cluster, and a whole new search. The trials end with the first change that helps, so the
-    // last search is the one with that change.
-    let mut last_coverage = None;
-    let trials = unchanged.try_changes(&searched.need, &mut |change, try_update_and_drains| {
-        searched.replay(search, &cluster, change, input)?;
-
-        let changed = cluster.with_changes(input, &[change])?;
-        try_update_and_drains(&changed.settled)?;
-
-        let watched = searched.requirement.as_slice();
-        let repeated = changed
-            .search(search, &[change], watched, should_continue)
-            .map_err(|stopped| stopped.why)?;
-        last_coverage = repeated.coverage;
-        Ok(repeated.verdict)
-    });
-
-    Some(FindingTrials {
-        finding: searched.need.finding.clone(),
-        requirement: searched.requirement_index,
-        trials,
-        coverage: last_coverage,
-        idle_at: next_second(&cluster.settled),
-    })
-}
-
 /// A finding that needs a remedy, with what a search knows of its cause.
 pub(super) struct SearchedNeed<'n> {
     pub(super) need: RemedyNeed<'n>,
     /// The requirement that holds once the finding is gone.
     pub(super) requirement: Option<&'n Requirement>,
-    requirement_index: Option<usize>,
+    pub(super) requirement_index: Option<usize>,
     /// Reducing a counterexample can take longer than the search, so it waits for a change to test.
     counterexample: OnceCell<Option<ParsedScenario>>,
 }
@@ -403,7 +273,7 @@ fn postpone(
 pub(super) struct SearchedCluster<'s> {
     scenario: &'s ParsedScenario,
     options: RunOptions,
-    settled: Simulation,
+    pub(super) settled: Simulation,
 }
 
 impl<'s> SearchedCluster<'s> {

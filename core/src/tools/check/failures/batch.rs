@@ -22,7 +22,6 @@ use crate::tools::batch::{
 use crate::tools::check::requirements::fault::{Case, Kind};
 use crate::tools::check::requirements::requirement::{Cost, Requirement};
 use crate::tools::check::rounds::GoOn;
-use crate::tools::check::rounds::run_scheduler::FINISH_FACTOR;
 
 /// The runs of a check, by seed and then by the time of their first fault. If a failure has many
 /// random runs, most of them follow in blocks after these cases. The reboots come last.
@@ -241,12 +240,7 @@ impl CaseBatch {
     /// the batch.
     pub fn allow_proof(&mut self) {
         let is_listed = self.level().is_none();
-        let finish_count = self
-            .check
-            .search
-            .run_count_max
-            .saturating_mul(FINISH_FACTOR);
-        self.check.lift_limit(finish_count);
+        self.check.allow_proof();
         if is_listed {
             self.list(&|_, _| true);
         }

@@ -35,7 +35,7 @@ use crate::tools::check::requirements::slow_nodes::SlowNodes;
 use crate::tools::check::requirements::tolerance;
 use crate::tools::check::requirements::unrelated::Unrelated;
 use crate::tools::check::requirements::{as_written, rating};
-use crate::tools::check::requirements::{network_waits, symmetry};
+use crate::tools::check::requirements::{network_waits, refused_steps, symmetry};
 use crate::tools::check::rounds::{draws, listing};
 
 /// The faults to try, and the limits of the search.
@@ -81,6 +81,16 @@ impl Default for Search {
             random_run_count: None,
             keeps_lasting: false,
         }
+    }
+}
+
+impl Search {
+    /// Whether the search has the usual kinds of failures. A generated cluster gets no zones.
+    pub(crate) fn has_default_kinds(&self) -> bool {
+        let is_compared = |kind: &&Kind| **kind != Kind::Zone;
+        let default = Self::default().kinds;
+        let kinds = self.kinds.iter().filter(is_compared);
+        kinds.eq(default.iter().filter(is_compared))
     }
 }
 
@@ -356,6 +366,21 @@ impl Check {
         search: &Search,
     ) -> Result<Self, Diagnostics> {
         let mut check = Self::begin(scenario, options, search, CaseList::Current)?;
+        check.list(&|_, _| true);
+        Ok(check)
+    }
+
+    /// Like [`Self::prepare`], but the default limit of runs stands for none, as in the program:
+    /// the check may exceed it to try every choice.
+    pub(crate) fn prepare_with_proof(
+        scenario: &ParsedScenario,
+        options: &RunOptions,
+        search: &Search,
+    ) -> Result<Self, Diagnostics> {
+        let mut check = Self::begin(scenario, options, search, CaseList::Current)?;
+        if search.run_count_max == Search::default().run_count_max {
+            check.allow_proof();
+        }
         check.list(&|_, _| true);
         Ok(check)
     }
@@ -729,6 +754,7 @@ pub(crate) fn violations(check: &Check, case: &Case, run: &Simulation) -> Violat
             violations.push((number, Cost::new(0, limit, None)));
         } else if let Some(cost) = monitored.cost(number, run)
             && !network_waits::exempts_requirement(requirement, run)
+            && !refused_steps::exempts_requirement(requirement, case, run)
         {
             violations.push((number, cost));
         }

@@ -17,6 +17,7 @@ use crate::base::rng::Stream;
 use crate::run::scenario::ParsedScenario;
 use crate::tools::check::requirements::fault::{Case, Kind, Mishap, Target, TimedFault};
 use crate::tools::check::rounds::GoOn;
+use crate::tools::check::rounds::run_scheduler::FINISH_FACTOR;
 use crate::tools::check::rounds::run_scheduler::{
     DrawBudget, Lane, LaneOutlook, LaneSource, RANK_STEP, RunScheduler, rank_of,
 };
@@ -376,8 +377,14 @@ impl Check {
         Ok(check)
     }
 
+    /// Lets the check exceed its limit if [`FINISH_FACTOR`] times the runs are enough to try every
+    /// choice.
+    pub(crate) fn allow_proof(&mut self) {
+        self.lift_limit(self.search.run_count_max.saturating_mul(FINISH_FACTOR));
+    }
+
     /// Lets the check exceed its limit if `finish_count` runs are enough to try every choice.
-    pub(crate) fn lift_limit(&mut self, finish_count: usize) {
+    fn lift_limit(&mut self, finish_count: usize) {
         if let Some(draws) = &mut self.draws {
             draws.finish_count = Some(finish_count);
             self.advance(Vec::new());

@@ -118,7 +118,9 @@ pub(crate) fn assign_certainty<'r>(
     verdict.set_certainty(certainty, has_untried_choices);
 
     for (gap, titles) in titles_by_gap {
-        verdict.cut_short.extend(gap.note(&listed(&titles)));
+        if let Some(note) = gap.note(&listed(&titles)) {
+            verdict.note_sample(note);
+        }
     }
 }
 

@@ -4,7 +4,8 @@
 //! `fault` is worth trying. `symmetry` finds the nodes that can stand for each other, and
 //! `unrelated` those that concern no requirement. `focus` has the few services and nodes that a
 //! property test tries first. `rating` turns what the runs have shown into findings, and `coverage`
-//! and `tolerance` say what the runs have left out.
+//! and `tolerance` say what the runs have left out. `refused_steps` and `network_waits` exempt a
+//! service from harm that is none of its own.
 
 pub(crate) mod as_written;
 pub(crate) mod baseline;
@@ -14,6 +15,7 @@ pub(crate) mod focus;
 pub(crate) mod moments;
 pub(crate) mod network_waits;
 pub(crate) mod rating;
+pub(crate) mod refused_steps;
 pub(crate) mod requirement;
 pub(crate) mod restart_loops;
 pub(crate) mod slow_nodes;

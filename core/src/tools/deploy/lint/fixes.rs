@@ -23,9 +23,30 @@ use crate::tools::advice::remedy::{
 
 /// A change, and the mistake that it is meant to remove.
 #[derive(Clone, PartialEq)]
-struct FixAttempt {
+pub(super) struct FixAttempt {
     mistake: Weakness,
     advice: Advice,
+}
+
+impl FixAttempt {
+    /// Returns the fixes of a check that lint does not have, and that a patch may make. Whether a
+    /// pin is safe is left to lint's own rules.
+    pub(super) fn of_check(verdict: &Verdict) -> Vec<Self> {
+        let changes = verdict.fixes.iter().flat_map(|plan| plan.changes());
+        let attempts = changes.filter_map(|(service, id, advice)| {
+            let finding = verdict.findings.iter().find(|it| it.id == id)?;
+            let is_safe = !advice.may_lose_data && advice.preparation.is_none();
+            let mistake = Weakness {
+                subject: service?.to_owned(),
+                ..weakness(finding)
+            };
+            (is_safe && !finding.is_mistake() && !advice.edits.is_empty()).then(|| Self {
+                mistake,
+                advice: advice.clone(),
+            })
+        });
+        attempts.collect()
+    }
 }
 
 /// A change that has not been tested yet.
@@ -55,6 +76,8 @@ struct StackVersion<'s> {
     mistakes: Vec<RatedFinding>,
     /// The changes that have led to this version.
     fixes: Vec<FixAttempt>,
+    /// The fixes of a check, which follow those of the mistakes.
+    of_check: &'s [FixAttempt],
     /// Whether the fixes are applied together, and not chosen one by one.
     is_for_patch: bool,
 }
@@ -68,23 +91,16 @@ struct BisectResult<'s> {
 }
 
 /// Tests fixes for the mistakes among `findings`, and notes each on the findings that it removes.
-/// Returns the files with all of them.
+/// Returns the files with all of them, and with those `of_check` that pass the same tests. Looks
+/// for the fix of `only` one mistake, if that is given.
 pub(super) fn test(
     stack: &DeployedStack,
     findings: &mut [RatedFinding],
     options: &LintOptions,
-) -> Vec<FixedFile> {
-    test_selected(stack, findings, options, None)
-}
-
-/// Like [`test()`], but looks for the fix of `only` one mistake, if that is given.
-pub(super) fn test_selected(
-    stack: &DeployedStack,
-    findings: &mut [RatedFinding],
-    options: &LintOptions,
     only: Option<&Weakness>,
+    of_check: &[FixAttempt],
 ) -> Vec<FixedFile> {
-    if !findings.iter().any(|it| it.fails) {
+    if of_check.is_empty() && !findings.iter().any(|it| it.fails) {
         return Vec::new();
     }
 
@@ -93,6 +109,7 @@ pub(super) fn test_selected(
         original: stack,
         mistakes: mistakes(stack),
         fixes: Vec::new(),
+        of_check,
         is_for_patch: only.is_none(),
     };
     let fixed = original.fix_all(&|mistake| only.is_none_or(|it| it == mistake), options);
@@ -308,6 +325,20 @@ impl<'s> StackVersion<'s> {
                 candidates.push(self.candidate(fix, weakness(finding), service));
             }
         }
+
+        for FixAttempt { mistake, advice } in self.of_check {
+            let is_made = self.fixes.iter().any(|it| it.advice.edits == advice.edits);
+            if !is_made && let Some(service) = swarm.kernel.store.service_by_name(&mistake.subject)
+            {
+                let fix = ProposedFix {
+                    advice: advice.clone(),
+                    stops_tasks: true,
+                    edits_mount: false,
+                    restart_risks: Vec::new(),
+                };
+                candidates.push(self.candidate(fix, mistake.clone(), service));
+            }
+        }
         candidates
     }
 
@@ -432,6 +463,7 @@ impl<'s> StackVersion<'s> {
             edited: Some(edited),
             original: self.original,
             fixes: [&self.fixes, attempts].concat(),
+            of_check: self.of_check,
             is_for_patch: self.is_for_patch,
         })
     }

@@ -37,6 +37,7 @@ use crate::run::scenario::ParsedScenario;
 use crate::tools::deploy::project::StackProject;
 use crate::tools::deploy::project::cluster::NodeSource;
 use deploy::{DeployedStack, LoneStack};
+use fixes::FixAttempt;
 
 /// The version of the JSON format of [`LintReport`].
 const SCHEMA_VERSION: u32 = 1;
@@ -95,21 +96,58 @@ impl StackProject {
     /// Looks for mistakes in the stack files, and tests a fix for each. Fails if the options ask
     /// for an impossible cluster, or if a comment ignores an unknown kind of finding.
     pub fn lint(self, options: LintOptions) -> Result<LintReport, String> {
-        let mut report = self.lint_with(options, &mut fixes::test)?;
+        let mut report = self.lint_with(options, &mut |stack, findings, options| {
+            fixes::test(stack, findings, options, None, &[])
+        })?;
         if report.options.node_source.is_fitted() {
             report.verdict.assumed.insert(0, guesses::assumed_nodes());
         }
         Ok(report)
     }
 
+    /// Returns the stack files with the fixes of their mistakes, and with those that a check with
+    /// this verdict lists. The same rules as for `lint` say which of them a patch may make.
+    pub fn files_with_fixes(
+        self,
+        check: &Verdict,
+        mask: &ValueMask,
+    ) -> Result<Vec<FixedFile>, String> {
+        let of_check = FixAttempt::of_check(check);
+        let options = self.options_of_command(mask);
+        let report = self.lint_on_chosen_nodes(options, &mut |stack, findings, options| {
+            fixes::test(stack, findings, options, None, &of_check)
+        })?;
+        Ok(report.fixed_files)
+    }
+
+    /// Returns the options for a command that has generated its cluster already.
+    fn options_of_command(&self, mask: &ValueMask) -> LintOptions {
+        LintOptions {
+            mask: mask.clone(),
+            node_source: self
+                .node_source
+                .clone()
+                .unwrap_or_else(|| self.node_source_for(None)),
+            ..LintOptions::default()
+        }
+    }
+
     /// Deploys each stack alone, compares it with the others, and collects the findings.
     /// `test_fixes` looks for fixes of a stack's findings, and returns the files that they change.
     fn lint_with(
-        mut self,
+        self,
         mut options: LintOptions,
         test_fixes: FixTest<'_>,
     ) -> Result<LintReport, String> {
         self.choose_nodes(&mut options)?;
+        self.lint_on_chosen_nodes(options, test_fixes)
+    }
+
+    fn lint_on_chosen_nodes(
+        mut self,
+        options: LintOptions,
+        test_fixes: FixTest<'_>,
+    ) -> Result<LintReport, String> {
         let stacks = self.deploy_each_alone(&options)?;
         // A missing config is a finding, and not an assumption.
         self.stand_ins
@@ -156,14 +194,7 @@ impl StackProject {
     /// Returns the mistakes in the services of stacks that docker takes, under their names in the
     /// swarm. It uses the nodes of the project's generated cluster, and tests no fix.
     pub(super) fn mistakes(&self, mask: &ValueMask) -> Vec<RatedFinding> {
-        let options = LintOptions {
-            mask: mask.clone(),
-            node_source: self
-                .node_source
-                .clone()
-                .unwrap_or_else(|| self.node_source_for(None)),
-            ..LintOptions::default()
-        };
+        let options = self.options_of_command(mask);
         let stacks = self.clone().deploy_each_alone(&options).unwrap_or_default();
 
         let rated = stacks.iter().zip(neighbours::compare(&stacks, &options));

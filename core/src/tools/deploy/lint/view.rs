@@ -62,11 +62,12 @@ fn test_each_alone(
 ) {
     for finding in findings.iter_mut().filter(|it| it.fails) {
         let mistake = weakness(finding);
-        let files = fixes::test_selected(
+        let files = fixes::test(
             stack,
             std::slice::from_mut(finding),
             options,
             Some(&mistake),
+            &[],
         );
         fixed.insert(
             report::reword_for_report(finding.clone(), &stack.lone).id,

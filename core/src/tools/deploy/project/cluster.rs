@@ -173,7 +173,7 @@ impl StackProject {
 
     /// Whether the nodes have the names and labels that the constraints of the stacks ask for, and
     /// not those that the user has given them.
-    pub const fn has_generated_labels(&self) -> bool {
+    pub(crate) const fn has_generated_labels(&self) -> bool {
         !matches!(self.node_source, None | Some(NodeSource::Listed(_)))
     }
 

@@ -6,8 +6,11 @@ use std::convert::Infallible;
 use super::{StackProject, StackReview};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
+use crate::tools::check::conclusion::failures::findings::Findings;
 use crate::tools::check::conclusion::report::Extent;
 use crate::tools::check::conclusion::{PlayedSearch, ReportRequest, ReviewedInput, conclude};
+use crate::tools::check::failures::check::Search;
+use crate::tools::check::requirements::fault::Kind;
 use crate::tools::check::rounds::GoOn;
 
 /// Returns the findings of a search. Remedies are tested if `remedies` is given, until it returns
@@ -21,6 +24,14 @@ pub fn conclude_reviewed<S: PlayedSearch>(
 }
 
 impl StackProject {
+    /// Returns the kinds of failures that a check of the project tries by default. Nodes that share
+    /// a generated label do not fail together.
+    pub fn default_kinds(&self) -> Vec<Kind> {
+        let mut kinds = Search::default().kinds;
+        kinds.retain(|&kind| kind != Kind::Zone || !self.has_generated_labels());
+        kinds
+    }
+
     /// Returns the findings of a search, related to the stack files that its scenario deploys.
     pub(super) fn conclude<S: PlayedSearch>(
         &self,
@@ -29,15 +40,34 @@ impl StackProject {
         extent: Extent,
         remedies: Option<GoOn<'_>>,
     ) -> S::Findings {
+        let request = self.request(search, extent, remedies);
+        let Ok(findings) = conclude(search, results, &request);
+        findings
+    }
+
+    fn request<'a>(
+        &'a self,
+        search: &'a impl PlayedSearch,
+        extent: Extent,
+        remedies: Option<GoOn<'a>>,
+    ) -> ScenarioRequest<'a> {
         let (scenario, budget) = search.subject();
-        let request = ScenarioRequest {
+        ScenarioRequest {
             extent,
             scenario,
             review: self.review(scenario, &budget.into()).ok(),
             remedies,
-        };
-        let Ok(findings) = conclude(search, results, &request);
-        findings
+        }
+    }
+}
+
+impl Findings {
+    /// Finds fixes as `swarmlab check` does, and puts them into the report and [`Self::remedies`].
+    /// They are tested together by the whole check, with the same options.
+    pub fn try_remedies(&mut self, should_continue: GoOn<'_>) {
+        let project = StackProject::default();
+        let check = self.check.clone();
+        self.add_fixes(&project.request(&check, Extent::FULL, Some(should_continue)));
     }
 }
 

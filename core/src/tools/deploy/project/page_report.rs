@@ -201,12 +201,12 @@ impl CheckedInput {
         &self.scenario
     }
 
-    /// Returns `search` without zone failures if the cluster was generated, because nodes that
-    /// share a generated label do not fail together.
+    /// Returns `search` with the kinds of failures that suit the cluster.
     pub fn narrowed(&self, mut search: Search) -> Search {
+        let suitable = self.project.default_kinds();
         search
             .kinds
-            .retain(|it| *it != Kind::Zone || !self.project.is_made_up());
+            .retain(|it| *it != Kind::Zone || suitable.contains(it));
         search
     }
 

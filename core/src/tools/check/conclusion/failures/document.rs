@@ -7,6 +7,7 @@ use crate::base::units::Duration;
 use crate::run::report::document::{Document, DocumentPart, ListItem, Rating};
 use crate::run::report::finding::RatedFinding;
 use crate::run::report::problems::{Problem, ProblemSeverity};
+use crate::tools::check::conclusion::counterexample::Counterexample;
 use crate::tools::check::conclusion::overview::{SearchOverview, push_list};
 use crate::tools::check::conclusion::report::{Extent, RequirementResult, test_cases};
 use crate::tools::check::failures::check::Search;
@@ -65,6 +66,11 @@ impl Findings {
             sentences.push(format!("A sample of {runs} had a reboot. {REBOOT_BOUND}"));
         }
 
+        if let Some(commands) = &self.commands {
+            let count = counted(commands.count(), "command");
+            sentences.push(format!("It also played {count} of `operations`."));
+        }
+
         if sentences.is_empty() {
             return "No failure was tried.".to_owned();
         }
@@ -116,15 +122,8 @@ impl Findings {
     /// Suggests `--depth`, unless the search has chosen kinds or moments, which it refuses.
     fn depth_hint(&self) -> Option<String> {
         let search = &self.check.search;
-        let default = Search::default();
-        // A generated cluster gets no zone failures by default.
-        let without_zone = |kinds: &[Kind]| -> Vec<Kind> {
-            let others = kinds.iter().filter(|&&kind| kind != Kind::Zone);
-            others.copied().collect()
-        };
-
-        let is_default = without_zone(&search.kinds) == without_zone(&default.kinds)
-            && search.moment_count_max == default.moment_count_max;
+        let is_default = search.has_default_kinds()
+            && search.moment_count_max == Search::default().moment_count_max;
         is_default.then(|| "`--depth 2` tries updates, drains and outages in a row.".to_owned())
     }
 
@@ -145,9 +144,14 @@ impl Findings {
     fn requirement_result(&self, index: usize) -> RequirementResult<'_> {
         let finding = &self.promises[index];
         let rows = finding.rows().into_iter();
-        let details: Vec<String> = rows
+        let mut details: Vec<String> = rows
             .map(|row| format!("{}: {} ({})", row.what, row.cost, row.when))
             .collect();
+        details.extend(
+            self.broken_by_command(index)
+                .into_iter()
+                .flat_map(Counterexample::lines),
+        );
 
         RequirementResult {
             requirement: &finding.promise,

@@ -6,6 +6,7 @@ use std::fmt;
 
 use serde::Serialize;
 
+use super::commands::PlayedCommands;
 use super::document::document;
 use super::odds::{FailureSetIndex, FailureSetOrigin, WayOdds};
 use super::remedy::CheckRemedy;
@@ -64,7 +65,7 @@ pub struct Findings {
     /// How often the worst failures have their effect, where that depends on chance.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub odds: Vec<WayOdds>,
-    /// The changes that were tested against the worst findings: see [`Self::try_remedies`].
+    /// The fixes by requirement, once [`Self::try_remedies`] has looked for them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub remedies: Vec<CheckRemedy>,
     /// What becomes of each service. Absent if only the scenario's expectations count.
@@ -82,6 +83,8 @@ pub struct Findings {
     pub(crate) origins: Vec<FindingOrigin>,
     #[serde(skip)]
     pub(crate) failure_set_origins: FlatMap<FailureSetIndex, FailureSetOrigin>,
+    #[serde(skip)]
+    pub(super) commands: Option<PlayedCommands>,
 }
 
 /// A requirement and the faults that violate it.
@@ -487,7 +490,7 @@ fn note_limits_of_search(
         && tried < check.main_single_count()
         && !is_interrupted
     {
-        verdict.cut_short.push(format!(
+        verdict.note_sample(format!(
             "only {tried} of {} single failures were tried, so raise `--runs` to try more",
             check.main_single_count()
         ));
@@ -510,11 +513,13 @@ fn evidence_by_requirement(
     check: &Check,
     requirements: &[Finding],
     results: &[CaseResult],
+    commands: Option<&PlayedCommands>,
     missing: usize,
 ) -> Vec<SearchEvidence> {
     let mut evidence = Vec::new();
     for (index, finding) in requirements.iter().enumerate() {
-        evidence.push(match finding.broken {
+        let by_command = commands.and_then(|it| it.counterexample(&finding.promise));
+        evidence.push(match finding.broken + usize::from(by_command.is_some()) {
             0 if finding.is_tested && missing == 0 => check.evidence(index, results),
             0 => SearchEvidence::Undecided,
             _ => SearchEvidence::Broken,
@@ -545,7 +550,6 @@ impl Findings {
             .collect();
         let runs = runs_by_fault_count(&check);
         let origins = worst_findings(&check, all_results);
-        let evidence = evidence_by_requirement(&check, &promises, results, missing);
 
         // Extend the verdict on the run without faults. The certainty comes last, because it
         // depends on the rated findings, and on whether a note has marked the verdict as aborted.
@@ -554,6 +558,13 @@ impl Findings {
         mark_harm_of_reboots(&mut verdict, &check, &origins, all_results);
         note_untested_requirements(&mut verdict, &check, &promises, results, missing);
         note_limits_of_search(&mut verdict, &check, &runs, results, missing);
+
+        let commands = match missing {
+            0 => PlayedCommands::play(&check, &mut verdict),
+            _ => None,
+        };
+        let evidence =
+            evidence_by_requirement(&check, &promises, results, commands.as_ref(), missing);
         coverage::assign_certainty(
             &mut verdict,
             check.certainty(tally_draws(results)),
@@ -577,6 +588,7 @@ impl Findings {
             check,
             origins,
             failure_set_origins,
+            commands,
         };
         findings.table = ServiceTable::new(&findings, all_results);
         findings

@@ -1,6 +1,7 @@
 //! The findings of `check` without `--depth`: for each requirement, the failures that violate it.
 
 pub(crate) mod causes;
+mod commands;
 pub(crate) mod counterexample;
 pub(crate) mod document;
 pub(crate) mod findings;

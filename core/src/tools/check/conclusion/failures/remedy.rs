@@ -13,14 +13,14 @@ use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Budget;
 use crate::state::message::Message;
 use crate::swarm::Swarm;
-use crate::tools::advice::remedy::{RemedyChange, RemedyNeed, ScenarioInput, TrialFailure};
+use crate::tools::advice::remedy::{RemedyChange, RemedyNeed, TrialFailure};
 use crate::tools::batch::BatchIds;
+use crate::tools::check::conclusion::ReportRequest;
+use crate::tools::check::conclusion::fix_plan::{plan_fixes, plan_one_fix};
 use crate::tools::check::conclusion::remedies::{
-    RemedySearch, RepeatedSearch, StoppedSearch, indexes_of, play_trial, separate_fixes,
-    try_changes, try_remedies,
+    RemedySearch, RepeatedSearch, StoppedSearch, indexes_of, play_trial,
 };
 use crate::tools::check::conclusion::table::ServiceTable;
-use crate::tools::check::conclusion::{FullRequest, ReportRequest};
 use crate::tools::check::failures::batch::CaseBatch;
 use crate::tools::check::failures::check::Check;
 use crate::tools::check::requirements::fault::Case;
@@ -65,35 +65,24 @@ pub struct ClientRemedy {
 }
 
 impl Findings {
-    /// Tests changes against the worst findings, and puts them into [`Self::remedies`]. A change is
-    /// tested by the whole check, with the same options.
-    pub fn try_remedies(&mut self, should_continue: GoOn<'_>) {
-        self.add_remedies(&FullRequest(Some(should_continue)));
-    }
+    /// Plans the fixes, and puts them into the verdict and [`Self::remedies`].
+    pub(crate) fn add_fixes(&mut self, request: &impl ReportRequest) {
+        let Some(tested) = plan_fixes(self, request) else {
+            return;
+        };
+        self.verdict.set_fixes(tested.plan);
 
-    pub(crate) fn add_remedies(&mut self, request: &impl ReportRequest) {
-        let all_tested = try_remedies(self, request);
-        let plan = separate_fixes(&all_tested);
-        for tested in all_tested {
-            let advice = tested.advice().cloned();
-            let trials = tested.trials;
-            let is_tested_finding = |finding: &RatedFinding| finding.id == tested.finding.id;
-            self.verdict
-                .note_trial(&is_tested_finding, advice.as_ref(), &trials.rejected);
-
-            let has_changes =
-                advice.is_some() || !trials.rejected.is_empty() || !trials.untried.is_empty();
-            if has_changes && let Some(promise) = tested.requirement {
-                self.remedies.push(CheckRemedy {
-                    promise,
-                    certainty: advice.as_ref().and_then(|it| it.certainty),
-                    found: advice,
-                    rejected: trials.rejected,
-                    untried: trials.untried,
-                });
-            }
-        }
-        self.verdict.set_fixes(plan);
+        let remedies = tested.by_finding.into_iter().filter_map(|tested| {
+            let found = tested.advice().cloned();
+            Some(CheckRemedy {
+                promise: tested.requirement?,
+                certainty: found.as_ref().and_then(|it| it.certainty),
+                found,
+                rejected: tested.trials.rejected,
+                untried: tested.trials.untried,
+            })
+        });
+        self.remedies = remedies.collect();
     }
 
     /// Tests whether retries and node checks fix the requirement with this index. None if they do
@@ -143,7 +132,7 @@ impl Findings {
             ..RemedyNeed::of(finding)
         };
 
-        let tested = try_changes(self, &ScenarioInput, need, &|_, _| true)?;
+        let tested = plan_one_fix(self, need, &|_, _| true)?;
         let (change, advice) = tested.trials.found?;
         // A `ClientRemedy` has no field for side effects, so reject a change that adds findings.
         advice.adds.is_empty().then_some(change)
@@ -209,10 +198,6 @@ impl RemedySearch for Findings {
 
     fn verdict(&self) -> &Verdict {
         &self.verdict
-    }
-
-    fn run_count_max(&self) -> usize {
-        self.check.search.run_count_max
     }
 
     fn broken(&self) -> Vec<(usize, &MonitoredRequirement)> {

@@ -11,14 +11,13 @@ use crate::run::report::verdict::{Certainty, Verdict};
 use crate::run::scenario::{Operation, OperationKind, ParsedScenario};
 use crate::run::simulation::{Budget, RunOptions};
 use crate::swarm::Swarm;
-use crate::tools::advice::remedy::{RemedyChange, RemedyNeed, ScenarioInput, TrialFailure};
+use crate::tools::advice::remedy::{RemedyChange, RemedyNeed, TrialFailure};
 use crate::tools::batch::BatchInput;
 use crate::tools::check::conclusion::ReportRequest;
 use crate::tools::check::conclusion::counterexample::Counterexample;
-use crate::tools::check::conclusion::fix_plan::plan_fixes;
+use crate::tools::check::conclusion::fix_plan::{plan_fixes, plan_one_fix};
 use crate::tools::check::conclusion::remedies::{
     FindingTrials, RemedySearch, RepeatedSearch, StoppedSearch, indexes_of, play_trial,
-    try_changes, try_remedies,
 };
 use crate::tools::check::operations::batch::SequenceBatch;
 use crate::tools::check::operations::space::SearchSpace;
@@ -116,27 +115,6 @@ impl TestedRemedy {
 }
 
 impl SequenceFindings {
-    /// Takes the result of [`SequenceBatch::remedy`] for each requirement.
-    pub fn set_remedies(&mut self, remedies: Vec<Option<RemedyTrial>>) {
-        for (index, remedy) in remedies.into_iter().enumerate() {
-            if let Some(trial) = remedy
-                && let Some(finding) = self.finding_of(index).cloned()
-            {
-                self.note_trial(&finding, Some(index), trial);
-            }
-        }
-    }
-
-    /// Records the changes that were tried against a finding, both in the verdict and on its
-    /// requirement.
-    fn note_trial(&mut self, finding: &RatedFinding, index: Option<usize>, trial: RemedyTrial) {
-        self.verdict
-            .note_trial(&|it| it.id == finding.id, trial.advice(), &trial.rejected);
-        if let Some(index) = index {
-            self.requirements[index].remedy = Some(trial);
-        }
-    }
-
     /// Returns the finding of the requirement with an index, if that is violated.
     fn finding_of(&self, index: usize) -> Option<&RatedFinding> {
         let violated = self
@@ -151,7 +129,7 @@ impl SequenceFindings {
 impl SequenceBatch {
     /// Tries remedies for the requirement with this index. None unless it breaks and the search
     /// asks for them.
-    pub fn remedy(
+    pub(super) fn remedy(
         &self,
         findings: &SequenceFindings,
         index: usize,
@@ -160,30 +138,20 @@ impl SequenceBatch {
         let need = RemedyNeed::of(findings.finding_of(index)?);
         let space = &self.space;
         let search = SearchedSequences { space, findings };
-        try_changes(&search, &ScenarioInput, need, should_continue).map(RemedyTrial::of)
+        plan_one_fix(&search, need, should_continue).map(RemedyTrial::of)
     }
 
-    pub(crate) fn add_remedies(
-        &self,
-        findings: &mut SequenceFindings,
-        request: &impl ReportRequest,
-    ) {
+    /// Plans the fixes, and notes them in the verdict and on their requirements.
+    pub(crate) fn add_fixes(&self, findings: &mut SequenceFindings, request: &impl ReportRequest) {
         let space = &self.space;
-        for tested in try_remedies(&SearchedSequences { space, findings }, request) {
-            let finding = tested.finding.clone();
-            let index = tested.requirement;
-            findings.note_trial(&finding, index, RemedyTrial::of(tested));
-        }
-    }
-
-    pub(crate) fn add_fix_plan(
-        &self,
-        findings: &mut SequenceFindings,
-        request: &impl ReportRequest,
-    ) {
-        let space = &self.space;
-        if let Some(plan) = plan_fixes(&SearchedSequences { space, findings }, request) {
-            findings.verdict.set_fixes(plan);
+        let Some(tested) = plan_fixes(&SearchedSequences { space, findings }, request) else {
+            return;
+        };
+        findings.verdict.set_fixes(tested.plan);
+        for trials in tested.by_finding {
+            if let Some(index) = trials.requirement {
+                findings.requirements[index].remedy = Some(RemedyTrial::of(trials));
+            }
         }
     }
 }
@@ -216,10 +184,6 @@ impl RemedySearch for SearchedSequences<'_> {
 
     fn verdict(&self) -> &Verdict {
         &self.findings.verdict
-    }
-
-    fn run_count_max(&self) -> usize {
-        self.space.search.run_count_max
     }
 
     fn broken(&self) -> Vec<(usize, &MonitoredRequirement)> {

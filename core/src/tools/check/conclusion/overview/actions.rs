@@ -85,18 +85,22 @@ fn for_all_services(text: &str, fix: &PlannedFix, fixes: &[&PlannedFix]) -> Stri
         .collect();
     match &fix.service {
         Some(service) if services.len() > 1 => {
-            with_name_replaced(text, service, &format!("each of {}", named(&services)))
+            let each = format!("each of {}", named(&services));
+            with_name_replaced(text, service, &each, "it")
         }
         _ => text.to_owned(),
     }
 }
 
-/// Replaces each use of `name` as a whole word.
-fn with_name_replaced(text: &str, name: &str, replacement: &str) -> String {
+/// Replaces the uses of `name` as a whole word: one by `first`, and those after it by `further`.
+fn with_name_replaced(text: &str, name: &str, first: &str, further: &str) -> String {
+    let mut next = first;
     let words = text
         .split_inclusive(' ')
         .map(|word| match word.strip_prefix(name) {
-            Some(end @ ("" | " " | "." | ". " | "," | ", ")) => format!("{replacement}{end}"),
+            Some(end @ ("" | " " | "." | ". " | "," | ", ")) => {
+                format!("{}{end}", std::mem::replace(&mut next, further))
+            }
             _ => word.to_owned(),
         });
     words.collect()
@@ -258,7 +262,7 @@ impl<'v> ActionWriter<'v> {
     fn fixes_with(&self, caveat: &str, fix: &PlannedFix) -> Vec<&'v PlannedFix> {
         let has_caveat = |other: &&PlannedFix| match (&fix.service, &other.service) {
             (Some(service), Some(name)) => {
-                let own_caveat = with_name_replaced(caveat, service, name);
+                let own_caveat = with_name_replaced(caveat, service, name, name);
                 other.caveats.contains(&own_caveat)
             }
             _ => *other == fix,
@@ -381,13 +385,8 @@ impl<'v> ActionWriter<'v> {
 
     /// Says how the fixes were tested, and what is left with all of them.
     fn afterwards(&self) -> Option<ListItem> {
-        let fix_count = self.plan.fixes.len();
-        let Some(test) = &self.plan.together else {
-            let sentence = "Each fix was tested alone, by repeating the check with it.";
-            return (fix_count > 0).then(|| ListItem::new(sentence));
-        };
-
-        let tested = match fix_count {
+        let test = self.plan.together.as_ref()?;
+        let tested = match self.plan.fixes.len() {
             1 => "The fix was tested",
             _ => "The fixes were tested together",
         };

@@ -244,7 +244,7 @@ impl SearchOverview<'_> {
 
         if !verdict.passes {
             Rating::Bad
-        } else if has_warning || !verdict.cut_short.is_empty() || !verdict.stale.is_empty() {
+        } else if has_warning || verdict.has_open_questions() || !verdict.stale.is_empty() {
             Rating::Warning
         } else {
             Rating::Good

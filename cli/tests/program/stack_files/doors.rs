@@ -1,0 +1,114 @@
+//! The program, the Rust library and the playground give one answer. The Python tests compare that
+//! library with the program.
+
+use proptest::prelude::*;
+use serde_json::{Value, json};
+use swarmlab_core::internal::check::{Check, CheckPlayer, Search};
+use swarmlab_core::internal::project::CheckedInput;
+use swarmlab_core::lab::{Error, Lab};
+use swarmlab_core::simulation::RunOptions;
+
+use super::projects::Project;
+use crate::remedies::advice::service;
+
+const RUN_COUNT: usize = 30;
+
+fn search() -> Search {
+    Search {
+        run_count_max: RUN_COUNT,
+        ..Search::default()
+    }
+}
+
+/// Returns the ID of each finding with whether it fails, and the fixes in words.
+fn answer(verdict: &Value) -> (Vec<String>, Vec<String>) {
+    let items = |list: &Value| list.as_array().cloned().unwrap_or_default().into_iter();
+    let findings = items(&verdict["findings"]).map(|it| format!("{} {}", it["id"], it["fails"]));
+    let fixes = items(&verdict["fixes"]["fixes"]).map(|it| it["change"]["what"].to_string());
+    (findings.collect(), fixes.collect())
+}
+
+fn answer_of_program(project: &Project, file: &str) -> (Vec<String>, Vec<String>) {
+    answer(&project.json(&format!("check {file} --runs {RUN_COUNT}"))["verdict"])
+}
+
+fn stack_file() -> impl Strategy<Value = String> {
+    (service(81), service(82))
+        .prop_map(|(a, b)| format!("services: {{one: {a}, two: {b}}}\nvolumes: {{data: {{}}}}\n"))
+}
+
+/// Generates a scenario with one service, whose expectation some operations break.
+fn property_test() -> impl Strategy<Value = String> {
+    let flags = prop::sample::subsequence(
+        vec![
+            "--replicas-max-per-node 2",
+            "--update-parallelism 2",
+            "--constraint node.hostname!=worker1",
+        ],
+        0..=2,
+    );
+    let claim = prop_oneof![
+        Just("serving: {at_least: 1}"),
+        Just("serving: {at_least: 2}, tolerate: 90s"),
+        Just("per: node, running: {at_most: 1}"),
+        Just("per: node, running: {at_most: 2}"),
+    ];
+    (2..=3, 2..=4, flags, claim).prop_map(|(workers, replicas, flags, claim)| {
+        format!(
+            "cluster: {{managers: [{{name: m, availability: drain}}], workers: {workers}}}
+steps: [{{run: docker service create -d --name web --replicas {replicas} {} nginx}}]
+expect: [{{always: {{from: 10s}}, service: web, {claim}}}]",
+            flags.join(" ")
+        )
+    })
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        failure_persistence: None,
+        max_shrink_iters: 0,
+        ..ProptestConfig::with_cases(crate::law_case_count(8))
+    })]
+
+    #[test]
+    fn the_playground_answers_for_a_stack_file_as_the_program_does(text in stack_file()) {
+        let input = CheckedInput::of_stack("s", &[("s.yml".to_owned(), text.clone())]);
+        let input = input.expect("a stack that docker takes");
+        let check = Check::prepare(input.scenario(), &RunOptions::default(), &input.narrowed(search()));
+        let check = check.expect("a valid scenario");
+
+        let mut player = CheckPlayer::default();
+        let results = check.cases().iter().map(|case| Some(player.observe(&check, case)));
+        let (_, view) = input.report(&check, &results.collect::<Vec<_>>(), true);
+
+        let project = Project::of(&[("s.yml", &text)]);
+        prop_assert_eq!(answer(&json!(view.verdict)), answer_of_program(&project, "s.yml"));
+    }
+
+    #[test]
+    fn the_library_answers_for_a_scenario_as_the_program_does(text in stack_file()) {
+        let scenario = json!({
+            "cluster": {"managers": 1, "workers": 3},
+            "files": {"s.yml": text},
+            "steps": [{"run": "docker stack deploy -d -c s.yml s"}],
+        });
+        let scenario = serde_yaml::to_string(&scenario).expect("YAML");
+        let mut findings = Lab::new(&scenario).check(&search()).expect("a valid scenario");
+        findings.try_remedies(&|_, _| true);
+
+        let project = Project::of(&[("s.yaml", &scenario)]);
+        prop_assert_eq!(answer(&json!(findings.verdict)), answer_of_program(&project, "s.yaml"));
+    }
+
+    #[test]
+    fn a_search_finds_each_short_counterexample_of_a_property_test(scenario in property_test()) {
+        if let Err(Error::Violated(found)) = Lab::new(&scenario).runs(40).check_holds()
+            && found.operations().count() <= 2
+        {
+            let project = Project::of(&[("s.yaml", &scenario)]);
+            let line = "check s.yaml --depth 2 --only-expected --quiet";
+            let (report, code) = project.run(line);
+            prop_assert!(code == Some(1) && report.contains("The check fails."), "{}", report);
+        }
+    }
+}
