@@ -16,8 +16,8 @@ enum DecodedFile {
 /// Takes the bytes of a file, in UTF-8 or in UTF-16 with a byte order mark. Returns the JSON of
 /// `{text}`, or of `{line, cause}` if they are no text. The cause is `not-utf8`, `broken-utf16` or
 /// `nul`.
-#[wasm_bindgen(js_name = decodeText)]
-pub fn decode_text(bytes: &[u8]) -> String {
+#[wasm_bindgen(js_name = decodeFile)]
+pub fn decode_file(bytes: &[u8]) -> String {
     to_json(&match encoding::decode_text(bytes) {
         Ok(text) => DecodedFile::Text { text },
         Err(NotText { line, cause }) => DecodedFile::Refused { line, cause },

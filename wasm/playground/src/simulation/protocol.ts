@@ -260,7 +260,7 @@ export interface Questions {
   /** The mistakes and warnings in stack files. */
   lint(name: string, files: [string, string][], testsFixes: boolean): LintView;
   /** The text of a file, or why it is none. */
-  decodeText(bytes: Uint8Array): DecodedFile;
+  decodeFile(bytes: Uint8Array): DecodedFile;
   /** The names of the variables, secrets and options whose values some texts hold, likely credentials first. */
   secretNames(texts: string[]): string[];
   /** A scenario and the files that go with it, with placeholders for their secret values. */

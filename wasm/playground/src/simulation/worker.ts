@@ -9,7 +9,7 @@ import restUrl from "../../../pkg/rest.wasm?url";
 import {
   Console,
   check,
-  decodeText,
+  decodeFile,
   editExperiment,
   experimentTexts,
   importCluster,
@@ -398,7 +398,7 @@ const questions: Questions = {
   numbers: (yaml) => JSON.parse(variantNumbers(yaml)),
   setNumber: setVariantNumber,
   lint: (name, files, testsFixes) => JSON.parse(lintStack(name, JSON.stringify(files), testsFixes)),
-  decodeText: (bytes) => JSON.parse(decodeText(bytes)),
+  decodeFile: (bytes) => JSON.parse(decodeFile(bytes)),
   // The core refuses half of a surrogate pair, which a text that was cut off can end with.
   secretNames: (texts) => JSON.parse(secretNames(JSON.stringify(texts.map((text) => text.replace(/\p{Cs}/gu, ""))))),
   withPlaceholders: (yaml, options) => JSON.parse(withPlaceholders(yaml, JSON.stringify(options))),

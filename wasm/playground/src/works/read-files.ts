@@ -50,7 +50,7 @@ async function* walk(
 /** Returns what the core makes of the bytes of a file, or nothing if it cannot be read. */
 async function decode(file: File, core: Pick<Sim, "ask">): Promise<DecodedFile | undefined> {
   try {
-    return await core.ask("decodeText", new Uint8Array(await file.arrayBuffer()));
+    return await core.ask("decodeFile", new Uint8Array(await file.arrayBuffer()));
   } catch {
     return undefined;
   }

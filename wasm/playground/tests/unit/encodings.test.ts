@@ -1,11 +1,11 @@
 /** Dropped files are read as the program reads them. */
 import { expect, test } from "vitest";
-import { decodeText } from "../../../pkg/swarmlab_wasm_bg.js";
+import { decodeFile } from "../../../pkg/swarmlab_wasm_bg.js";
 import type { Sim } from "../../src/simulation/sim";
 import { readFiles } from "../../src/works/read-files";
 import "../e2e/core";
 
-const ask = async (_: string, bytes: Uint8Array): Promise<unknown> => JSON.parse(decodeText(bytes));
+const ask = async (_: string, bytes: Uint8Array): Promise<unknown> => JSON.parse(decodeFile(bytes));
 
 async function drop(bytes: Buffer) {
   const refusals: string[] = [];
