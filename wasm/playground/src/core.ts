@@ -3038,6 +3038,9 @@ export interface MessageArgs {
   /** A service mounts another volume at the same place, or none.
    * @example starts without its data, because the volume {volume} is no longer mounted at {target} */
   "risk.volume_replaced": { volume: string; target: string };
+  /** A database mounts another path of the host, or none.
+   * @example starts without its data, because the host's {path} is no longer mounted at {target} */
+  "risk.path_replaced": { path: string; target: string };
   /** A task returns to a node that it has left.
    * @example finds an older volume {volume} on {new}, while its latest data is on {old} */
   "risk.volume_outdated": { volume: string; new: string; old: string };

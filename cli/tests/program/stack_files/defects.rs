@@ -96,6 +96,31 @@ steps: [{run: docker stack deploy -d -c old.yml shop}]";
 }
 
 #[test]
+fn a_plan_fails_if_a_database_gets_another_path_of_the_host() {
+    let with_path = |path: &str| {
+        stack_file(&format!(
+            "db: {{image: 'postgres:16', volumes: ['{path}:/var/lib/postgresql/data'], \
+             {PASSWORD}, deploy: {{{PINNED}}}}}"
+        ))
+    };
+    let cluster = "cluster: {managers: 1, workers: 2}
+steps: [{run: docker stack deploy -d -c old.yml shop}]";
+    let project = Project::of(&[
+        ("old.yml", &with_path("/srv/shop/pgdata")),
+        ("relative.yml", &with_path("./pgdata")),
+        ("moved.yml", &with_path("/srv/postgres")),
+        ("cluster.yaml", cluster),
+    ]);
+
+    let loses_data = |file: &str| {
+        let line = format!("plan {file} --name shop --against cluster.yaml --no-remedies");
+        fails_for(&project, &line, "data-left-behind")
+    };
+    assert!(loses_data("moved.yml"));
+    assert!(!loses_data("relative.yml"));
+}
+
+#[test]
 fn an_accepted_trade_off_does_not_cover_a_later_mistake() {
     let with_order = |order: &str| {
         let deploy = format!("deploy: {{{PINNED}, update_config: {{order: {order}}}}}");

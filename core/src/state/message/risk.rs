@@ -9,6 +9,9 @@ messages! {
     /// A service mounts another volume at the same place, or none.
     volume_replaced(volume: &str, #[quoted] target: &str) =
         "starts without its data, because the volume {volume} is no longer mounted at {target}";
+    /// A database mounts another path of the host, or none.
+    path_replaced(#[quoted] path: &str, #[quoted] target: &str) =
+        "starts without its data, because the host's {path} is no longer mounted at {target}";
     /// A task returns to a node that it has left.
     volume_outdated(volume: &str, new: &str, old: &str) = "finds an older volume {volume} on {new}, while its latest data is on {old}";
     /// A task moves to a node that does not have its volume yet.

@@ -533,6 +533,8 @@ export const ko: Wording<OwnCode> = {
     `실패한 태스크가 끝없이 재시작됩니다. 재시작 지연이 ${duration(delay_ns)}이면 ${duration(window_ns)} 안에 ${attempts}번이라는 한도에 닿지 않습니다`,
   "risk.volume_replaced": ({ volume, target }) =>
     `데이터 없이 시작합니다. 볼륨 ${volume}이(가) 더 이상 ${target}에 마운트되지 않습니다`,
+  "risk.path_replaced": ({ path, target }) =>
+    `데이터 없이 시작합니다. 호스트의 ${path}이(가) 더 이상 ${target}에 마운트되지 않습니다`,
   "risk.volume_empty": (it) => `${it.new}에서 빈 볼륨 ${it.volume}을(를) 씁니다. 데이터는 ${it.old}에 있습니다`,
   "risk.volume_outdated": (it) =>
     `${it.new}에서 예전 볼륨 ${it.volume}을(를) 씁니다. 최근 데이터는 ${it.old}에 있습니다`,

@@ -5,13 +5,13 @@ use super::changes::ObjectChange;
 use super::{Risk, RiskKind};
 use crate::base::collections::FlatSet;
 use crate::run::report::finding::FindingDetail;
-use crate::state::context::{Context, LeftData};
+use crate::state::context::{Context, LeftData, is_within};
 use crate::state::message::{Message, risk as message};
 use crate::state::model::{Mount, MountType, Service, Task, TaskState};
 use crate::state::store::Store;
 use crate::swarm::kept_data::{KeptData, stated_data};
-use crate::swarm::local_data::is_local_volume;
-use crate::tools::advice::rehearse::unsaved_data;
+use crate::swarm::local_data::{host_path, is_local_volume};
+use crate::tools::advice::rehearse::{database_mount, unsaved_data};
 
 /// Returns the risk that a moved task finds its volume empty or outdated, because the data is on
 /// the previous node.
@@ -63,6 +63,7 @@ pub(super) fn volume_risks(
 /// else the data that no mount has held.
 fn replacement_risks(before: &Store, old: &Service, new: &Service) -> Vec<Risk> {
     let mut risks = unmounted(old, new);
+    risks.extend(unmounted_path(old, new));
     if risks.is_empty() {
         risks.extend(never_mounted(before, old));
     }
@@ -148,6 +149,26 @@ fn unmounted(old: &Service, new: &Service) -> Vec<Risk> {
         risks.push(unmounted_data_risk(new, message));
     }
     risks
+}
+
+/// Returns the risk that a database no longer mounts the path of the host that has its data.
+fn unmounted_path(old: &Service, new: &Service) -> Option<Risk> {
+    let mount = database_mount(old).filter(|it| it.kind == MountType::Bind)?;
+    let old_path = mount.source.as_str();
+
+    // A relative path begins in the folder of the deployment, which need not be that of the plan.
+    // So the same last name counts as the same path.
+    let may_have_data = |path: &String| {
+        path.rsplit('/').next() == old_path.rsplit('/').next()
+            || is_within(old_path, path)
+            || is_within(path, old_path)
+    };
+    if mounts(new).filter_map(host_path).any(may_have_data) {
+        return None;
+    }
+
+    let message = message::path_replaced(&mount.source, &mount.target);
+    Some(unmounted_data_risk(new, message))
 }
 
 fn unmounted_data_risk(service: &Service, message: Message) -> Risk {
