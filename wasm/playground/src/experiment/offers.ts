@@ -3,6 +3,7 @@
  * that is no event itself comes with the event that shows its effect.
  */
 import type { ExperimentBoard, ExperimentEdit, Line, Message, NodeView, ServiceView } from "../core";
+import { hasCode } from "../messages/code";
 import { clock } from "../messages/format";
 import { argumentTexts, clausesOf } from "../narrator/sentences";
 import { texts as picture } from "../picture/texts";
@@ -243,7 +244,7 @@ function hasTest(run: Situation, test: Test, from: number): boolean {
   return run.stops
     .filter(isLater)
     .flatMap((stop) => clausesOf(stop.headline))
-    .some(({ code, args }) => code === "narration.update_paused" && args.services.includes(test.service));
+    .some((clause) => hasCode(clause, "narration.update_paused") && clause.args.services.includes(test.service));
 }
 
 /** Returns the changes that bring an event shortly after a moment. */

@@ -1,6 +1,7 @@
 /** The few words that a stop writes on a card: the scheduler's verdict, or the votes of a candidate. */
 import type { Message, NarratorStop, Why, WhyRank } from "../../core";
 import { words } from "../../messages";
+import { hasCode } from "../../messages/code";
 import { texts } from "../texts";
 
 export interface Stamp {
@@ -21,8 +22,10 @@ const WORDED_WINNERS_MAX = 5;
 
 /** Returns the shortest words for a comparison that a node has failed. */
 function mismatch(message: Message): string {
-  const { code, args } = message;
-  if (code === "placement.not_available") return args.state === "ready" ? args.availability : args.state;
+  if (hasCode(message, "placement.not_available")) {
+    return message.args.state === "ready" ? message.args.availability : message.args.state;
+  }
+  const { args } = message;
   return "constraint" in args ? texts.demands(String(args.constraint)) : words(message.text, message);
 }
 
