@@ -39,7 +39,7 @@ const READS: [&str; 7] = [
     "docker service ls",
     "docker node ls | grep -c Ready",
     "docker service ps s0 s1 > /dev/null",
-    "docker service ps no-such-service",
+    "docker network inspect no-such-network",
     "for n in $(docker node ls -q); do docker node ps $n; done",
     "docker info --format '{{.Name}}' && docker ps",
     "curl -s localhost:80",
