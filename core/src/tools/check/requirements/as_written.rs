@@ -28,12 +28,14 @@ pub(crate) fn judge(
         note_ineffective_steps(&outcome.problems, verdict);
     }
 
-    // The run of the altered copy may have reported the same errors already.
-    for problem in outcome.problems {
-        let text = problem.to_string();
-        let is_known = problems.iter().any(|it| it.to_string() == text);
-        if problem.severity() == ProblemSeverity::Error && !is_known {
-            problems.push(problem);
+    // The run of the altered copy may have reported the same steps already. It lacks the user's
+    // expectations, so there they can be mere warnings.
+    let errors = outcome.problems.into_iter();
+    for error in errors.filter(|it| it.severity() == ProblemSeverity::Error) {
+        let text = error.to_string();
+        match problems.iter_mut().find(|it| it.to_string() == text) {
+            Some(known) => *known = error,
+            None => problems.push(error),
         }
     }
 
