@@ -93,6 +93,13 @@ steps: [{run: docker stack deploy -d -c old.yml shop}]";
     let plan = |file: &str| format!("plan {file} --name shop --against cluster.yaml");
     assert_eq!(project.run(&plan("old.yml")).1, Some(0));
     assert!(fails_for(&project, &plan("new.yml"), "data-left-behind"));
+
+    let (annotations, _) = project.run(&format!("{} --format github", plan("new.yml")));
+    let mut errors = annotations.lines().filter(|it| it.starts_with("::error"));
+    assert!(
+        errors.any(|it| it.contains("title=shop_db")),
+        "{annotations}"
+    );
 }
 
 #[test]

@@ -117,16 +117,14 @@ fn a_plan_has_the_worst_first_and_fails_for_it_on_request() {
     expect![[r#"
         Some(1)
         ::error title=Stack shop%3A 0 to create%2C 1 to change%2C 0 to remove; 1 stays as it is::db starts without its data; db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set; everything else would run, after 9.1s; db is down for 2.4s.
-        ::warning file=moved.yml,line=2,title=shop_db::finds an empty volume shop_data on worker2, while its data is on worker1
-        ::error file=moved.yml,line=1,title=Verdict::shop_db.1 finds an empty volume shop_data on worker2, while its data is on worker1%0Ashop_db has no volume at /var/lib/postgresql, so it loses its data whenever its task is replaced%0Ashop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
+        ::error file=moved.yml,line=2,title=shop_db::shop_db.1 finds an empty volume shop_data on worker2, while its data is on worker1%0Ashop_db has no volume at /var/lib/postgresql, so it loses its data whenever its task is replaced%0Ashop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         Some(1)
         ::error title=Stack shop%3A 0 to create%2C 1 to change%2C 0 to remove; 1 stays as it is::db starts without its data; db is down for 1m42.4s; everything would run, after 1m43.9s. Findings: 3 failing, 1 below --fail-on.
         ::error file=moved.yml,line=2,title=plan/shop/data-left-behind/shop_db::shop_db.1 finds an empty volume shop_data on worker2, while its data is on worker1
         ::error file=moved.yml,line=2,title=plan/shop/one-node/shop_db::shop_db can run on worker2 only, so it is unavailable while that node is down
         Some(1)
         ::error title=Stack shop%3A 1 to create%2C 0 to change%2C 1 to remove; 1 stays as it is::db is removed and leaves its data unused; everything would run, after 3.8s.
-        ::warning file=other.yml,title=shop_db::is removed, and no task uses its volume shop_data on worker1 any more
-        ::error file=other.yml,line=1,title=Verdict::shop_db is removed, and no task uses its volume shop_data on worker1 any more
+        ::error file=other.yml,title=shop_db::shop_db is removed, and no task uses its volume shop_data on worker1 any more
         Some(2)
 
         bad.yml:1:19: error[E0007]: `[0].reason`: the reason is empty: say why the finding is accepted

@@ -526,7 +526,8 @@ fn service_case(plan: &DeploymentPlan, service: &str) -> TestCase {
     }
 }
 
-/// Returns a line for each task of a service that fits on no node, and for each shortfall.
+/// Returns a line for each task of a service that fits on no node, and for each shortfall. Without
+/// any, it returns one for each of its findings that fails the plan.
 fn failures_of(plan: &DeploymentPlan, service: &str) -> Vec<String> {
     let unplaced = plan
         .unplaced
@@ -538,7 +539,14 @@ fn failures_of(plan: &DeploymentPlan, service: &str) -> Vec<String> {
         .iter()
         .filter(|short| short.service == service)
         .map(|short| format!("{} of {} run: {}", short.running, short.wanted, short.why));
-    unplaced.chain(shortfalls).collect()
+    let missing: Vec<String> = unplaced.chain(shortfalls).collect();
+    if !missing.is_empty() {
+        return missing;
+    }
+
+    let findings = plan.verdict.findings.iter();
+    let failing = findings.filter(|it| it.fails && it.service() == Some(service));
+    failing.map(|it| it.text.clone()).collect()
 }
 
 /// Returns a line for each serious new risk of a service, and for each of its longer outages.
