@@ -196,16 +196,22 @@ impl<'a> CheckAnswer<'a> {
     /// Says how long the services of a line are down. Only the table knows that they would come
     /// back without a repair.
     fn healing_sentence(&self, line: &AnswerLine<'_>, names: &str, recover: &str) -> String {
+        // The time is that of the service that is down for longest.
+        let up_to = if line.names().len() > 1 { "up to " } else { "" };
+
         let cells = self.rows(line).into_iter().flat_map(|row| &row.cells);
         let outages = cells.filter(|cell| cell.harm == ServiceHarm::Down);
         if let Some(down_ns) = outages.map(|cell| cell.down_ns).max() {
             let lasting = in_whole_seconds(down_ns);
-            return format!("{names} can be down for {lasting}, and then {recover}.");
+            return format!("{names} can be down for {up_to}{lasting}, and then {recover}.");
         }
 
         match line.findings.iter().map(|it| it.lasting_ns).max() {
             Some(down_ns @ 1..) => {
-                format!("{names} can be down for {}.", in_whole_seconds(down_ns))
+                format!(
+                    "{names} can be down for {up_to}{}.",
+                    in_whole_seconds(down_ns)
+                )
             }
             _ => format!("{names} can go down."),
         }
