@@ -190,7 +190,7 @@ fn joined_advice(parts: &[Advice]) -> Advice {
     };
 
     Advice {
-        what: distinct(|it| std::slice::from_ref(&it.what)).join(", and "),
+        what: as_one_sentence(&distinct(|it| std::slice::from_ref(&it.what))),
         command: joined(|it| it.command.as_slice(), " && "),
         stack_line: joined_stack_line(&distinct(|it| it.stack_line.as_slice())),
         costs: distinct(|it| &it.costs),
@@ -200,6 +200,14 @@ fn joined_advice(parts: &[Advice]) -> Advice {
         settings: distinct(|it| &it.settings),
         adds: distinct(|it| &it.adds),
         ..parts[0].clone()
+    }
+}
+
+/// Joins clauses by commas, with "and" before the last one.
+fn as_one_sentence(clauses: &[String]) -> String {
+    match clauses {
+        [first @ .., last] if !first.is_empty() => format!("{}, and {last}", first.join(", ")),
+        _ => clauses.concat(),
     }
 }
 
