@@ -327,7 +327,7 @@ export interface CommandPiece {
   text: string;
 }
 
-/** The text of a [`StopComment`]. */
+/** The text of a `StopComment`. */
 export type CommentText = {
   note: Translated;
 } | {
@@ -5590,7 +5590,7 @@ export interface PageBlock {
   contexts: CommandContext[];
   /** The index of the block in version 0.3, if [`MarkdownPage::parse_stored`] has read a page of that version. */
   earlier_index: number | null;
-  /** The values that placeholders have had in earlier commands of the page. The caller collects them from [`PageStep::remembered`]. */
+  /** The values that placeholders have had in earlier commands of the page. The caller collects them from `PageStep::remembered`. */
   earlier_values: Record<string, string> | null;
   /** The whole resulting file, if the page says to add this block to a file that it has shown before. */
   extended_file: string | null;
@@ -6699,13 +6699,13 @@ export interface VariantOutcome {
   is_bad: boolean;
   /** The machines that this variant adds or removes compared with the first one: `+manager4 (zone=a)`, `-worker3`. */
   machines: string[];
-  /** The symbol that the report prints in front of the answer: `✓`, `!` or `✗`. Only the variants of an [`ExperimentResult`] have one. */
+  /** The symbol that the report prints in front of the answer: `✓`, `!` or `✗`. Only the variants of an `ExperimentResult` have one. */
   mark: string | null;
   /** The answer that states the topics of `measure`. Absent without a measure. */
   measured_answer: Message | null;
   /** The variant's name. */
   name: string;
-  /** The runs that count for the variant, grouped by the worst thing that goes wrong in each, the worst first. Only the variants of an [`ExperimentResult`] have them. */
+  /** The runs that count for the variant, grouped by the worst thing that goes wrong in each, the worst first. Only the variants of an `ExperimentResult` have them. */
   outcomes: RunOutcome[] | null;
   /** When services were down or under-replicated, the quorum was lost, and updates went on. */
   periods: RunPeriod[];

@@ -81,7 +81,7 @@ pub enum End {
     Until,
     /// There were no events left.
     Quiet,
-    /// The run exceeded [`OVERTIME_NS`] after the last step.
+    /// The run exceeded `OVERTIME_NS` after the last step.
     Overtime,
     /// The run exceeded its budget of work or memory.
     TooManyEvents,
@@ -683,7 +683,7 @@ pub enum Input {
         /// What it does.
         call: Arc<ClientCall>,
     },
-    /// Standard input for a [`ClientCall::Exec`].
+    /// Standard input for a `ClientCall::Exec`.
     Stdin {
         /// The process number of that call.
         process: u32,

@@ -18,7 +18,7 @@ pub struct Settings {
     pub components: Components,
     /// The durations of simulated operations.
     pub timing: EngineTiming,
-    /// The behaviour of images, by familiar name ([`crate::state::registry::familiar`]).
+    /// The behaviour of images, by familiar name (`crate::state::registry::familiar`).
     pub images: BTreeMap<String, Image>,
     /// Whether popular images behave as the real ones.
     pub uses_well_known_images: bool,

@@ -196,7 +196,7 @@ pub struct FileLocation {
 }
 
 impl Document {
-    /// Returns a copy for [`text`] in which the headline follows the title, instead of coming last.
+    /// Returns a copy for `text` in which the headline follows the title, instead of coming last.
     /// The other formats begin with the headline anyway.
     #[must_use]
     pub fn with_headline_first(&self) -> Self {

@@ -60,7 +60,7 @@ pub struct StopComment {
     pub text: CommentText,
 }
 
-/// The text of a [`StopComment`].
+/// The text of a `StopComment`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]

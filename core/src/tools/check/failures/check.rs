@@ -160,7 +160,7 @@ impl CheckMoments {
 /// several faults, only violations that need all of them count.
 pub(crate) type Violations = Vec<(usize, Cost)>;
 
-/// The result of injecting the faults of one [`Case`].
+/// The result of injecting the faults of one `Case`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct CaseResult {

@@ -79,7 +79,7 @@ pub struct Deployment {
     pub files: Vec<String>,
     /// Whether services that are not in the files are removed (`--prune`).
     pub prune: bool,
-    /// External objects that are assumed to exist ([`assume_external`]).
+    /// External objects that are assumed to exist (`assume_external`).
     pub assumed: Vec<String>,
 }
 

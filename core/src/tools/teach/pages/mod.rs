@@ -270,7 +270,7 @@ pub struct PageBlock {
     #[serde(default)]
     pub ignores_output: bool,
     /// The values that placeholders have had in earlier commands of the page. The caller collects
-    /// them from [`PageStep::remembered`].
+    /// them from `PageStep::remembered`.
     #[serde(default)]
     pub earlier_values: BTreeMap<String, String>,
     /// Whether no command waits for the output that the page prints, as in version 0.4.

@@ -202,7 +202,7 @@ fn update_durations(outcome: &Outcome) -> Vec<(String, Took)> {
     updates.collect()
 }
 
-/// Returns each distinct [`Mistake`] in order of appearance, with how often the runs have it.
+/// Returns each distinct `Mistake` in order of appearance, with how often the runs have it.
 pub fn mistakes(runs: &[Summary]) -> Vec<(&Mistake, usize)> {
     let mut indexes = FlatMap::new();
     let mut counts = Vec::new();

@@ -48,7 +48,7 @@ pub struct VariantOutcome {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measured_answer: Option<Message>,
     /// The symbol that the report prints in front of the answer: `✓`, `!` or `✗`. Only the
-    /// variants of an [`ExperimentResult`] have one.
+    /// variants of an `ExperimentResult` have one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mark: Option<String>,
     /// The run that the report shows, with the rules that have decided it. Absent for a baseline
@@ -56,7 +56,7 @@ pub struct VariantOutcome {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shown_run: Option<ShownRun>,
     /// The runs that count for the variant, grouped by the worst thing that goes wrong in each, the
-    /// worst first. Only the variants of an [`ExperimentResult`] have them.
+    /// worst first. Only the variants of an `ExperimentResult` have them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub outcomes: Vec<RunOutcome>,
     /// The results of the run that can be compared between variants, the most important first.

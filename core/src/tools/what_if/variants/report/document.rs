@@ -38,7 +38,7 @@ const BRIEF: ExperimentExtent = ExperimentExtent {
 };
 
 impl ExperimentResult {
-    /// Returns the full report of the experiment, which can be written in any [format](document).
+    /// Returns the full report of the experiment, which can be written in any format.
     pub fn document(&self) -> Document {
         self.report(WHOLE)
     }
