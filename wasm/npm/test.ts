@@ -25,6 +25,10 @@ assert.throws(() => new Simulation("clutser: {}"), /cluster/);
 assert.throws(() => run.seekNs(5));
 
 // A message can be typed by its code, and the compiler can spread a list of any messages.
-const allStayUp: Json.Message<"answer.all_stay_up"> = { code: "answer.all_stay_up", args: {}, text: "all services stay up" };
+const allStayUp: Json.Message<"answer.all_stay_up"> = {
+  code: "answer.all_stay_up",
+  args: {},
+  text: "all services stay up",
+};
 const withAllStayUp = (messages: Json.Message[]) => [...messages, allStayUp];
 assert.deepEqual(withAllStayUp([]), [allStayUp]);
