@@ -30,7 +30,13 @@
     const aboutRequests = player.requests.flatMap((requests) =>
       requests.notices.map(told).map(({ what, wayOut }) => ({ what: t.requestsOf(requests.client, what), wayOut })),
     );
-    return [...aboutSwarm, ...aboutRequests];
+
+    // Notices come and go as time passes. With their advice as the key, a button never gets another command.
+    const all = [...aboutSwarm, ...aboutRequests];
+    return all.map((notice, index) => {
+      const earlier = all.slice(0, index).filter(({ wayOut }) => wayOut === notice.wayOut);
+      return { ...notice, key: `${earlier.length} ${notice.wayOut}` };
+    });
   });
   let shownCount = $derived.by(() => {
     if (isOpen) return COUNT_MAX;
@@ -61,7 +67,7 @@
   {/if}
   {#if timer}<p><Timer {player} {timer} label={sentence(timer.message)} /></p>{/if}
 
-  {#each notices.slice(0, shownCount) as { what, wayOut }, index (index)}
+  {#each notices.slice(0, shownCount) as { what, wayOut, key } (key)}
     <p class="notice">
       {what}.
       {#if wayOut}→{/if}
