@@ -148,7 +148,11 @@ impl StackProject {
         options: LintOptions,
         test_fixes: FixTest<'_>,
     ) -> Result<LintReport, String> {
-        let stacks = self.deploy_each_alone(&options)?;
+        let stacks = self.deploy_each_alone(&options);
+        for stack in &stacks {
+            ignores::refuse_unknown_kinds(&stack.lone)?;
+        }
+
         // A missing config is a finding, and not an assumption.
         self.stand_ins
             .retain(|(_, usage)| *usage != FileUse::Config);
@@ -195,7 +199,7 @@ impl StackProject {
     /// swarm. It uses the nodes of the project's generated cluster, and tests no fix.
     pub(super) fn mistakes(&self, mask: &ValueMask) -> Vec<RatedFinding> {
         let options = self.options_of_command(mask);
-        let stacks = self.clone().deploy_each_alone(&options).unwrap_or_default();
+        let stacks = self.clone().deploy_each_alone(&options);
 
         let rated = stacks.iter().zip(neighbours::compare(&stacks, &options));
         rated
@@ -227,7 +231,7 @@ impl StackProject {
 
     /// Deploys each stack that is meant for a swarm to a swarm of its own, in the order of their
     /// files.
-    fn deploy_each_alone(&mut self, options: &LintOptions) -> Result<Vec<DeployedStack>, String> {
+    fn deploy_each_alone(&mut self, options: &LintOptions) -> Vec<DeployedStack> {
         self.add_placeholder_files(&ParsedScenario::default(), &deploy::FILE_USES);
         self.skip_files_for_compose();
         self.stacks.order_by(|a, b| a.files.cmp(&b.files));
@@ -236,10 +240,9 @@ impl StackProject {
         let mut placeholder_count = 0;
         for stack in &self.stacks {
             let lone = LoneStack::new(self, stack, &mut placeholder_count);
-            ignores::refuse_unknown_kinds(&lone)?;
             deployed.push(DeployedStack::deploy(lone, options));
         }
-        Ok(deployed)
+        deployed
     }
 
     fn has_fixed_file(&self, stack: &LoneStack, fixed_files: &[FixedFile]) -> bool {
