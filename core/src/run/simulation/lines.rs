@@ -62,7 +62,7 @@ pub(crate) enum StepSubject {
     /// The step has failed for another reason.
     Exists,
     Missing,
-    /// It is missing in a scenario whose expectations would then hold untested.
+    /// The subject is missing in a scenario whose expectations would then hold untested.
     MissingInTest,
 }
 

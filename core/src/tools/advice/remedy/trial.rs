@@ -289,7 +289,7 @@ impl TrialCluster<'_> {
             costs.push(drain_cost(change, service, with_change.waiting_count));
         }
         if adds_nodes {
-            // The cluster of a stack file is generated with room to spare, so its size is no need.
+            // A generated cluster has nodes to spare, so the change may well need fewer.
             costs.push(if self.input.takes_settings() {
                 format!("it needs more machines, so the test had a cluster of {count} nodes")
             } else {

@@ -63,7 +63,7 @@ impl StackProject {
 
 impl Findings {
     /// Finds fixes as `swarmlab check` does, and puts them into the report and [`Self::remedies`].
-    /// They are tested together by the whole check, with the same options.
+    /// The fixes are tested together by the whole check, with the same options.
     pub fn try_remedies(&mut self, should_continue: GoOn<'_>) {
         let project = StackProject::default();
         let check = self.check.clone();

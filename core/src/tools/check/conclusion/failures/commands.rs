@@ -74,8 +74,10 @@ impl Findings {
     /// Returns the counterexample to the requirement with this index, if only a command breaks it.
     pub(crate) fn broken_by_command(&self, index: usize) -> Option<&Counterexample> {
         let result = &self.promises[index];
-        let commands = self.commands.as_ref().filter(|_| result.broken == 0)?;
-        commands.counterexample(&result.promise)
+        if result.broken > 0 {
+            return None;
+        }
+        self.commands.as_ref()?.counterexample(&result.promise)
     }
 
     /// Copies the counterexample of each command to the findings that it explains.

@@ -519,7 +519,8 @@ fn evidence_by_requirement(
     let mut evidence = Vec::new();
     for (index, finding) in requirements.iter().enumerate() {
         let by_command = commands.and_then(|it| it.counterexample(&finding.promise));
-        evidence.push(match finding.broken + usize::from(by_command.is_some()) {
+        evidence.push(match finding.broken {
+            0 if by_command.is_some() => SearchEvidence::Broken,
             0 if finding.is_tested && missing == 0 => check.evidence(index, results),
             0 => SearchEvidence::Undecided,
             _ => SearchEvidence::Broken,
