@@ -9,6 +9,7 @@ use super::Swarm;
 use super::cause_log::TaskEvent;
 use crate::base::collections::{BTreeMap, CopyOnWrite, FlatMap};
 use crate::base::ids::{NodeId, ServiceId};
+use crate::base::time::SimTime;
 use crate::manager::orchestrator::restart::OLD_TASK_TIMEOUT_NS;
 use crate::node::agent::{Container, HiddenCause};
 use crate::state::model::{Service, SlotKey, Task, TaskSpec, TaskState};
@@ -36,6 +37,8 @@ pub(crate) struct TaskEnd {
 struct ServiceEnds {
     /// The last ends of each slot, the oldest task first.
     slots: BTreeMap<SlotKey, CopyOnWrite<Vec<TaskEnd>>>,
+    /// The last task that has ended on each node, if its process never started.
+    unstarted: FlatMap<NodeId, Arc<Task>>,
     /// The oldest task that took so long to stop that its successor ran beside it.
     overlapped: Option<Arc<Task>>,
     /// Whether a task has stopped with another spec than its service had by then.
@@ -48,6 +51,8 @@ struct ServiceEnds {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TaskEnds {
     services: CopyOnWrite<FlatMap<ServiceId, CopyOnWrite<ServiceEnds>>>,
+    /// When something else than a restart has last happened. A task may end otherwise since then.
+    pub(crate) disturbed_at: SimTime,
 }
 
 impl TaskEnds {
@@ -80,6 +85,12 @@ impl TaskEnds {
     /// Returns the end of the newest task of a service that has ended.
     pub(crate) fn newest(&self, service: ServiceId) -> Option<&TaskEnd> {
         self.of_service(service).max_by_key(|end| end.task.id)
+    }
+
+    /// Returns the last task of a service that has ended on a node, if its process never started.
+    pub(crate) fn unstarted_on(&self, service: ServiceId, node: NodeId) -> Option<&Task> {
+        let task = self.services.get(&service)?.unstarted.get(&node)?;
+        Some(task)
     }
 
     /// Returns why one of the last tasks of a slot has failed, if its error does not say that.
@@ -264,7 +275,17 @@ impl Swarm {
                 unhealthy_container: unhealthy.cloned().map(Arc::new),
                 hidden_cause,
             };
+            let has_started = container.is_some_and(|it| it.started_at.is_some());
             self.task_ends.add(id, end);
+
+            if let Some(node) = task.node_id {
+                let unstarted = &mut self.task_ends.service_mut(id).unstarted;
+                if has_started {
+                    unstarted.remove(&node);
+                } else {
+                    unstarted.insert(node, Arc::clone(task));
+                }
+            }
         }
     }
 

@@ -201,3 +201,59 @@ fn a_memory_loop_that_a_later_event_mends_goes_on() {
         assert!(!report.contains("still busy"), "{report}");
     }
 }
+
+/// Returns the report of an experiment on a service that needs a path. `workers` may have it.
+fn report_with_path(workers: &str, flags: &str, later_step: &str) -> String {
+    let scenario = format!(
+        "cluster: {{managers: [{{availability: drain, paths: [/srv]}}], workers: [{workers}]}}
+steps:
+- run: docker service create -d --name web --mount type=bind,src=/srv,dst=/srv {flags} app:1
+{later_step}"
+    );
+    Project::of(&[("s.yaml", &scenario)]).words(EXPERIMENT)
+}
+
+#[test]
+fn an_experiment_stops_a_task_that_every_node_has_rejected() {
+    for flags in ["", "--replicas 3", "--mode global"] {
+        let report = report_with_path("{count: 3}", flags, "");
+        assert!(report.contains(NOTE), "{flags}: {report}");
+    }
+}
+
+#[test]
+fn a_rejected_task_gets_its_time_to_find_the_one_node_that_takes_it() {
+    let workers = "{count: 5}, {name: z, paths: [/srv]}";
+    let report = report_with_path(workers, "--restart-delay 10s", "");
+    assert!(
+        !report.contains(NOTE) && !report.contains("is never up."),
+        "{report}"
+    );
+
+    let step = "- run: sleep 300; docker node update --availability active manager1";
+    let report = report_with_path("{count: 2}", "", step);
+    assert!(
+        !report.contains(NOTE) && !report.contains("is never up."),
+        "{report}"
+    );
+}
+
+#[test]
+fn a_search_stops_two_loops_in_one_slot() {
+    let scenario = "cluster: {managers: 1}
+steps: [{run: docker service create -d --name web --replicas 2 --update-order start-first app:1}]
+operations: {only: [bad-release web]}";
+    let line = "check s.yaml --depth 2 --runs 300 --no-remedies --format jsonl";
+    let (records, _) = Project::of(&[("s.yaml", scenario)]).run(line);
+
+    let twice = r#""operations":["bad-release web","bad-release web"]"#;
+    let mut busy = records
+        .lines()
+        .filter(|it| it.contains(twice) && it.contains(r#""is_cut_short":true"#))
+        .peekable();
+    assert!(busy.peek().is_some(), "{records}");
+    assert!(
+        busy.all(|it| it.contains(r#""has_endless_loop":true"#)),
+        "{records}"
+    );
+}

@@ -254,6 +254,7 @@ fn a_refusal_has_its_line_and_an_unset_variable_is_named() {
         3 services have one replica each, so they are down while their node is.
         Assumed: the swarm has three managers and several workers → `--nodes 1+2` for one manager, `--nodes 1+0` for one node
         Assumed: these unset variables have ordinary values when you deploy: CAP, MODE, ROLE → export them
+        Assumed: the restart loops of these services never end, so only their first rounds were played: web → `swarmlab run` plays them for an hour
         The following was guessed. If it is wrong, correct it in a file .swarmlab.yaml:
           nodes: {managers: 3, workers: 2}
           stacks:

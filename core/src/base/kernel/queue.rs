@@ -147,6 +147,12 @@ impl<E> EventQueue<E> {
         Some((entry.lane, &entry.event))
     }
 
+    /// The next event, unless it is a background event.
+    pub(crate) fn peek_foreground(&self) -> Option<&E> {
+        let (_, entry) = self.entries.first()?;
+        (!entry.is_background).then_some(&entry.event)
+    }
+
     /// Cancels the events of the selected lane for which `is_wanted` returns false.
     pub fn retain(&mut self, mut is_wanted: impl FnMut(&E) -> bool) {
         self.entries.retain(|entry| {

@@ -2,18 +2,22 @@
 //! runs need not watch each of them to its limit.
 //!
 //! Having failed often does not make a loop endless: the scheduler may yet find the one node that
-//! has the image. So the cause has to hold on every node, and any other loop is played in full.
+//! has the image. So the cause has to hold on every node. The spec can show that in advance, or the
+//! task has failed to start on each of them. Any other loop is played in full.
 
 use super::memory_loops::{MemoryOutlook, replaceable_tasks};
 use super::{End, HaltReason, Simulation};
 use crate::base::collections::FlatSet;
-use crate::base::ids::{ServiceId, TaskId};
-use crate::base::time::SimTime;
+use crate::base::ids::{NodeId, ServiceId, TaskId};
+use crate::base::time::{SECOND, SimTime};
 use crate::node::agent::{HiddenCause, exits_everywhere, lacks_image_everywhere, may_complete};
 use crate::state::context::Event;
 use crate::state::model::{Service, Task, TaskState};
 use crate::state::registry::memory_of;
 use crate::swarm::{SLOW_LOOP_NS, Swarm};
+
+/// A node may still refuse a task for so long after a change, as while it leaves a network.
+const AFTERMATH_NS: u64 = 30 * SECOND;
 
 impl Simulation {
     /// Returns until when the run has to go on, so that its expectations with `at: end` see a restart
@@ -134,7 +138,9 @@ impl RestartActivity {
         let store = &swarm.kernel.store;
         let mut has_memory_loop = false;
         for service in self.services.iter().filter_map(|&id| store.service(id)) {
-            if ends_alike_everywhere(swarm, service) {
+            if ends_alike_everywhere(swarm, service)
+                || self.has_failed_to_start_everywhere(swarm, service)
+            {
                 continue;
             }
             if !outlook.keeps_killing(service) {
@@ -143,6 +149,40 @@ impl RestartActivity {
             has_memory_loop = true;
         }
         has_memory_loop || !self.is_mid_round
+    }
+
+    /// Whether each node that a restarting task of a service may get has failed to start it, while
+    /// nothing but restarts happened. The nodes would only repeat their answers, whatever the cause.
+    fn has_failed_to_start_everywhere(&self, swarm: &Swarm, service: &Service) -> bool {
+        let store = &swarm.kernel.store;
+        let nodes: Vec<NodeId> = if service.spec.mode.is_of_nodes() {
+            let tasks = store.tasks_of_service(service.id);
+            let restarting = tasks.filter(|task| task.is_wanted() && !swarm.is_alive(task));
+            restarting.filter_map(|task| task.node_id).collect()
+        } else {
+            swarm.eligible_nodes(service).map(|node| node.id).collect()
+        };
+        let failed_at = nodes.into_iter().map(|node| {
+            let task = swarm.task_ends.unstarted_on(service.id, node)?;
+            (task.spec == service.spec.task).then_some(task.status.timestamp)
+        });
+        // A node without a failure comes first.
+        let Some(Some(first_failed_at)) = failed_at.min() else {
+            return false;
+        };
+
+        let is_restarting = |task: &Task| {
+            task.status.state != TaskState::Running
+                && task
+                    .service_id
+                    .is_some_and(|it| self.services.contains(&it))
+        };
+        let changed_at = store
+            .tasks()
+            .filter(|task| !is_restarting(task))
+            .map(|task| task.status.timestamp)
+            .fold(swarm.task_ends.disturbed_at, SimTime::max);
+        first_failed_at >= changed_at + AFTERMATH_NS
     }
 
     /// Adds the services whose tasks run now, but may be killed for memory later. Returns `None` if
@@ -200,8 +240,17 @@ fn is_in_steady_loop(swarm: &Swarm, task: &Task) -> bool {
 
     // The first attempt had no delay, and falsifies the reported interval until it is forgotten.
     let delay_ns = task.spec.restart.unwrap_or_default().delay_ns;
-    let created_at = attempts.iter().map(|attempt| attempt.meta.created_at);
-    created_at.is_sorted_by(|earlier, later| later.since(*earlier) >= delay_ns)
+    // A start-first update of a failing task leaves two loops in its slot, which take turns.
+    let slot_tasks = task
+        .service_id
+        .into_iter()
+        .flat_map(|service| swarm.kernel.store.tasks_of_slot(service, task.slot_key()));
+    let loop_count = slot_tasks
+        .filter(|it| it.is_wanted() && it.spec_version == task.spec_version)
+        .count();
+
+    let mut rounds = attempts.iter().zip(attempts.iter().skip(loop_count.max(1)));
+    rounds.all(|(earlier, later)| later.meta.created_at.since(earlier.meta.created_at) >= delay_ns)
 }
 
 /// Whether the tasks of a service end on every node, and moving to another one shows nothing new.

@@ -164,6 +164,23 @@ impl Event {
         }
     }
 
+    /// Whether the event is one of those with which a task ends and is replaced.
+    pub(crate) const fn is_of_restart(&self) -> bool {
+        matches!(
+            self,
+            Self::RestartDelayOver { .. }
+                | Self::OldTaskTimeout { .. }
+                | Self::SchedulerRound
+                | Self::SendAssignments { .. }
+                | Self::AssignmentsArrive { .. }
+                | Self::AgentStep { .. }
+                | Self::ReportsArrive { .. }
+                | Self::ApplyReports
+                | Self::ReapTasks
+                | Self::Raft(_)
+        )
+    }
+
     /// Whether the leader usually writes to the store when it handles the event.
     pub const fn writes(&self) -> bool {
         match self {

@@ -9,6 +9,7 @@ mod engine_bugs;
 pub(crate) mod experiments;
 mod findings;
 mod history_limit;
+mod loops;
 mod moments;
 mod playbacks;
 mod selectors;

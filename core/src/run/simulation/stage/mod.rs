@@ -590,9 +590,16 @@ impl Stage {
         if self.swarm.has_others() {
             self.swarm.enter_for_next_event();
         }
-        let Some((at, event)) = self.swarm.kernel.queue.pop() else {
+        let queue = &mut self.swarm.kernel.queue;
+        let disturbs = queue
+            .peek_foreground()
+            .is_some_and(|it| !it.is_of_restart());
+        let Some((at, event)) = queue.pop() else {
             return false;
         };
+        if disturbs {
+            self.swarm.task_ends.disturbed_at = at;
+        }
 
         // A copy on which an expectation runs its command may be ahead of its events.
         self.swarm.kernel.now = self.swarm.kernel.now.max(at);
@@ -761,6 +768,7 @@ impl World for Stage {
         if !matches!(input, Input::Add(_)) {
             self.swarm.traffic.note_change();
             self.expectations.invalidate_all();
+            self.swarm.task_ends.disturbed_at = self.swarm.kernel.now;
         }
 
         match input {
