@@ -239,6 +239,18 @@ fn a_database_is_pinned_to_its_own_node_and_not_to_that_of_a_neighbour() {
 }
 
 #[test]
+fn no_service_is_scaled_down_for_a_network_that_is_out_of_addresses() {
+    let stack = "networks: {net: {ipam: {config: [{subnet: 10.1.0.0/28}]}}}
+services: {web: {image: app, networks: [net], deploy: {replicas: 20}}}";
+
+    let report = Project::of(&[("s.yml", stack)]).words("lint s.yml");
+    assert!(
+        report.contains("has none left") && !report.contains("Fix:"),
+        "{report}"
+    );
+}
+
+#[test]
 fn no_command_has_a_fix_for_databases_that_share_a_volume() {
     let database = ("image: redis, volumes: ['shared:/data']", "");
     let project = Project::of(&[("shop.yml", &stack_of(&[database, database]))]);

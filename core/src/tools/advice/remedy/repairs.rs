@@ -9,7 +9,7 @@ use crate::shell::quoted;
 use crate::state::constraint::{Constraint, Operator, strip_prefix_fold};
 use crate::state::engine::WellKnownImage;
 use crate::state::model::{
-    ContainerSpec, Mount, MountType, RestartPolicy, Service, SpecEdit, SpecRepair,
+    ContainerSpec, Mount, MountType, RestartPolicy, Service, SpecEdit, SpecRepair, TaskState,
 };
 use crate::state::registry::{image_of, lacked_program};
 use crate::swarm::{ServiceStatus, Swarm};
@@ -270,6 +270,12 @@ pub(super) fn looser_placements(swarm: &Swarm, service: &Service) -> Vec<SpecEdi
     let constraints = &task.placement.constraints;
 
     let mut edits = Vec::new();
+    // Only the allocator holds a task that is new, and no placement gives that an address.
+    let mut tasks = swarm.kernel.store.tasks_of_service(service.id);
+    if tasks.any(|it| it.is_wanted() && it.status.state == TaskState::New) {
+        return edits;
+    }
+
     if swarm.eligible_nodes(service).next().is_some() {
         edits.extend(smaller_demands(swarm, service));
     } else {
