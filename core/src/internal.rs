@@ -58,7 +58,7 @@ pub mod check {
     pub use crate::tools::check::conclusion::report::Extent;
     pub use crate::tools::check::conclusion::table::{ServiceCell, ServiceHarm};
     pub use crate::tools::check::conclusion::{
-        ListedSearch, ReportRequest, ReviewedInput, SearchReport, conclude,
+        ListedSearch, ReportRequest, ReviewedInput, SearchLevel, SearchReport, conclude,
     };
     pub use crate::tools::check::failures::batch::CaseBatch;
     pub use crate::tools::check::failures::check::{CaseResult, Check, Search};
@@ -294,7 +294,8 @@ pub mod playground_schema {
 pub mod project {
     pub use crate::tools::deploy::project::{
         CheckedInput, ProjectFacts, ProjectFile, ReportSubject, StackProject, StackReview,
-        StoriesView, StorySearch, conclude_reviewed, is_stack_candidate, is_stack_file,
+        StoriesView, StorySearch, add_mistakes_of_scenario, conclude_reviewed, is_stack_candidate,
+        is_stack_file,
     };
 }
 

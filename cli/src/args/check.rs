@@ -76,7 +76,7 @@ pub(crate) struct Check {
     pub(crate) seeds: u32,
     /// Number of runs to spend, random ones included. Default: 1000 to 2000, or about 5000 with
     /// --depth; up to 20 times as many if that covers every placement
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..), help_heading = SEARCH)]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000_000), help_heading = SEARCH)]
     pub(crate) runs: Option<u32>,
     /// Number of random runs in all, on top of --runs. Default: 20 for each failure and operation,
     /// as far as --runs allows

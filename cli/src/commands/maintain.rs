@@ -6,7 +6,7 @@ use std::path::Path;
 use swarmlab_core::internal::maintenance::{
     self, Error, Maintenance, MaintenanceOptions, Order, Rehearsal,
 };
-use swarmlab_core::internal::project::{ReportSubject, StackReview};
+use swarmlab_core::internal::project::{ReportSubject, StackReview, add_mistakes_of_scenario};
 use swarmlab_core::internal::report::document::{Document, DocumentPart};
 use swarmlab_core::simulation::RunOptions;
 
@@ -68,8 +68,9 @@ fn rehearse_and_report(
     let (mut best, others) = maintenance::best(played);
 
     // The review adds the findings about the stack files, so it has to come before the gate.
-    if let Some(review) = &review {
-        review.judge(&mut best.verdict, scenario);
+    match &review {
+        Some(review) => review.judge(&mut best.verdict, scenario),
+        None => add_mistakes_of_scenario(&mut best.verdict, scenario, &options),
     }
     gate.decide_what_fails(&mut best.verdict)?;
     if !arguments.detail.no_remedies

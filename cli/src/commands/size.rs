@@ -2,7 +2,9 @@
 
 use std::io;
 
-use swarmlab_core::internal::project::{ReportSubject, StackProject, StackReview};
+use swarmlab_core::internal::project::{
+    ReportSubject, StackProject, StackReview, add_mistakes_of_scenario,
+};
 use swarmlab_core::internal::sizing::{self, Lose, ResizableCluster, Sizing};
 use swarmlab_core::scenario::ParsedScenario;
 
@@ -46,6 +48,10 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
 
     let cluster = resizable_cluster(&scenario, &sources, arguments);
     let (mut sizing, review) = find_size(&cluster, sources.project.as_ref(), &arguments.lose)?;
+    if review.is_none() {
+        let options = arguments.limits.budget().into();
+        add_mistakes_of_scenario(&mut sizing.verdict, &scenario, &options);
+    }
 
     gate.decide_what_fails(&mut sizing.verdict)?;
     if !arguments.detail.no_remedies

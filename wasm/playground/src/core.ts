@@ -257,7 +257,7 @@ export interface CheckRemedy {
   promise: number;
   /** The changes that were tested and rejected. */
   rejected: string[];
-  /** The changes that were not tested, because no runs were left. */
+  /** The changes that were not tested, because they had failed for similar findings. */
   untried: string[];
 }
 
@@ -729,14 +729,16 @@ export interface FindingView {
 /** Identifies everything that happened in a run. */
 export type Fingerprint = string;
 
-/** The fixes that a check advises, the most important first. */
+/** The fixes that a command advises, the most important first. */
 export interface FixPlan {
   /** The fixes. A service has one, and a second for the changes that may lose its data. */
   fixes: PlannedFix[];
-  /** The check with all of the fixes. Absent if there is none. */
+  /** The command with all of the fixes. Absent if there is none. */
   together: JointTest | null;
   /** The findings against which changes were tried in vain. */
   unfixed: UnfixedFinding[];
+  /** The IDs of the findings against which no change was tried, because there are too many, or because the changes have failed for similar findings. */
+  untried: string[] | null;
 }
 
 /** The fixes of a search, and the scenario that has them. */
@@ -817,13 +819,13 @@ export interface ItemView {
   text: string;
 }
 
-/** The result of repeating a check with all of its fixes. */
+/** The result of repeating a command with all of its fixes. */
 export interface JointTest {
-  /** How much that check has tried. */
+  /** How much the command has tried, if it is a search. */
   certainty: Certainty | null;
   /** A sentence for each kind of harm that is left, the worst first. */
   left: string[];
-  /** Whether that check passes, without accepted findings and `--fail-on`. */
+  /** Whether the command passes, without accepted findings and `--fail-on`. */
   passes: boolean;
 }
 
@@ -6114,7 +6116,7 @@ export interface RemedyTrial {
   found: TestedRemedy | null;
   /** The changes that were tested and rejected. */
   rejected: string[];
-  /** The changes that were not tested, because no runs were left. */
+  /** The changes that were not tested, because they had failed for similar findings. */
   untried: string[];
 }
 

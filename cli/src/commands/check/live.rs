@@ -2,10 +2,8 @@
 
 use std::collections::BTreeSet;
 use std::io::{self, IsTerminal as _};
-use std::ops::Range;
 
-use swarmlab_core::internal::batch::{Batch, Invalid};
-use swarmlab_core::internal::check::ListedSearch;
+use swarmlab_core::internal::check::{ListedSearch, SearchLevel};
 
 use crate::batch::RunFeedback;
 use crate::output::complain;
@@ -58,38 +56,6 @@ impl LiveFindings {
     }
 }
 
-/// The runs of a search that have to be played before more can be listed.
-struct Level<'b, S> {
-    search: &'b S,
-    turns: Range<usize>,
-}
-
-impl<S: ListedSearch> Batch for Level<'_, S> {
-    type Player = S::Player;
-    type Summary = S::Turn;
-
-    fn id(&self) -> &str {
-        self.search.id()
-    }
-
-    fn run_count(&self) -> usize {
-        self.turns.len()
-    }
-
-    fn play(
-        &self,
-        player: &mut S::Player,
-        number: usize,
-        _: Option<&mut String>,
-    ) -> Result<S::Turn, Invalid> {
-        Ok(self.search.play_level(player, self.turns.start + number))
-    }
-
-    fn read(&self, _: &str) -> Result<S::Turn, String> {
-        Err("the states of a search are not stored".to_owned())
-    }
-}
-
 /// Plays the runs that the search needs to list the others. They come in levels: the runs of a
 /// level (its turns) are played in parallel, and their results decide the next level.
 ///
@@ -100,12 +66,8 @@ pub(super) fn list_runs(
     live: &mut LiveFindings,
 ) -> io::Result<()> {
     batch::catch_ctrl_c()?;
-    while let Some(turns) = search.level() {
-        let first_turn = turns.start;
-        let level = Level {
-            search: &*search,
-            turns,
-        };
+    while let Some(level) = SearchLevel::next_of(&*search) {
+        let first_turn = level.turns().start;
         let unit = format!("runs, after {first_turn} earlier ones");
 
         let mut played = Vec::new();

@@ -2,9 +2,11 @@
 
 mod live;
 
+use std::cell::{Cell, RefCell};
 use std::io::{self, Write as _};
 use std::path::Path;
 
+use swarmlab_core::internal::batch::Batch;
 use swarmlab_core::internal::check::{
     CaseBatch, Extent, ListedSearch, ReportRequest, ReviewedInput, Search, SearchReport,
     SequenceBatch, SequenceSearch, conclude,
@@ -24,6 +26,7 @@ use crate::exit_code::ExitCode;
 use crate::gate::{Gate, masked_word};
 use crate::output::{self, complain};
 use crate::placeholders;
+use crate::progress::Counter;
 use crate::report;
 use crate::run_input::input_words;
 use crate::subject::Subject;
@@ -73,6 +76,9 @@ pub(crate) fn run(
         is_written: writes_report(arguments, &gate),
         gate,
         color,
+        printed_part_count: Cell::new(None),
+        fix_progress: RefCell::new(None),
+        thread_error: Cell::new(None),
     };
 
     match arguments.depth {
@@ -223,6 +229,12 @@ struct CheckReport<'a> {
     /// Whether there is a report at all, and not only records.
     is_written: bool,
     color: Color,
+    /// How many parts of the report were printed before the fixes, if its beginning was.
+    printed_part_count: Cell<Option<usize>>,
+    /// The bar that counts the findings for which a change has been chosen.
+    fix_progress: RefCell<Option<Counter>>,
+    /// Why the threads that test the fixes could not start.
+    thread_error: Cell<Option<io::Error>>,
 }
 
 impl ReportRequest for CheckReport<'_> {
@@ -248,8 +260,39 @@ impl ReportRequest for CheckReport<'_> {
         !self.arguments.detail.no_remedies && !self.arguments.quiet
     }
 
-    fn goes_on(&self, _: usize, _: usize) -> bool {
+    fn goes_on(&self, _: usize, known: usize) -> bool {
+        let mut progress = self.fix_progress.borrow_mut();
+        match &*progress {
+            Some(counter) => counter.add(1),
+            None => *progress = Some(Counter::with_unit("fixes chosen".to_owned(), known)),
+        }
         !batch::is_interrupted()
+    }
+
+    fn play_batch<B: Batch>(&self, runs: &B, on_run: &mut dyn FnMut(B::Summary) -> bool) {
+        self.fix_progress.take();
+        let unit = "runs with the fixes".to_owned();
+        let played =
+            batch::run_without_records(runs, &self.arguments.parts, unit, |summary| RunFeedback {
+                lines: Vec::new(),
+                is_decided: !on_run(summary),
+            });
+        self.thread_error.set(played.err());
+    }
+
+    fn show_answer(&self, findings: &impl SearchReport) -> io::Result<()> {
+        if self.arguments.format != TEXT || self.arguments.diff {
+            return Ok(());
+        }
+
+        let mut opening = self.printed_document(findings);
+        opening.parts.truncate(findings.opening_length());
+        opening.headline.clear();
+        self.printed_part_count.set(Some(opening.parts.len()));
+
+        let mut out = output::stdout(self.color);
+        report::print(&mut out, &opening, findings, ReportFormat::Text)?;
+        out.flush()
     }
 
     fn review(&self, verdict: &mut Verdict) -> io::Result<()> {
@@ -359,8 +402,12 @@ impl CheckReport<'_> {
             }
         })?;
 
-        // Through `ReportRequest`, this also applies the review and the gate, and tests remedies.
+        // Through `ReportRequest`, this also applies the review and the gate, prints the answer,
+        // and tests remedies.
         let findings = conclude(search, &results, self)?;
+        self.fix_progress.take();
+        self.thread_error.take().map_or(Ok(()), Err)?;
+
         let verdict = findings.verdict();
         warn_of_unused_random_runs(self.arguments, verdict);
 
@@ -467,7 +514,12 @@ impl CheckReport<'_> {
         match arguments.format {
             _ if arguments.diff => self.write_patch(findings.verdict())?,
             CheckFormat::Report(format) => {
-                report::print(&mut out, &self.printed_document(findings), findings, format)?;
+                let mut document = self.printed_document(findings);
+                if let Some(count) = self.printed_part_count.get() {
+                    document.title.clear();
+                    document.parts.drain(..count);
+                }
+                report::print(&mut out, &document, findings, format)?;
             }
             CheckFormat::Prometheus => {
                 out.write_all(prometheus(findings.verdict()).as_bytes())?;

@@ -66,6 +66,10 @@ fn a_maintenance_says_what_is_interrupted() {
                   3 went to a node that was down or cut off
                   3 went to a node whose engine was down, had just started or had left the swarm
 
+            Also found:
+              ✗ db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
+                  → Not tested: set POSTGRES_PASSWORD or POSTGRES_PASSWORD_FILE under `environment`.
+
             Available tasks over time (█ all, · none):
               web   ▅███████████▅███████████▅██████████████████████▅████████████
               db    ████████████████████████·············███████████████████████
@@ -298,6 +302,11 @@ fn reports_have_formats() {
 
                 - ⚠️ web:8080: 1 of 945
                   - 1 went to a node whose engine was down, had just started or had left the swarm
+
+                ### Also found
+
+                - ❌ db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
+                  - → Not tested: set POSTGRES_PASSWORD or POSTGRES_PASSWORD_FILE under \`environment\`.
 
                 ### Available tasks over time (█ all, · none)
 

@@ -628,3 +628,24 @@ steps:
         assert_ne!(code, 0, "{command}");
     }
 }
+
+#[test]
+fn a_huge_env_file_and_too_many_runs_are_refused_before_any_work() {
+    let mut variables = String::new();
+    for number in 0..500_000 {
+        let _ = writeln!(variables, "VARIABLE_{number}=value-of-variable-{number}");
+    }
+    let stack = "services: {web: {image: app, env_file: web.env}}";
+    let files = [("s.yml", stack), ("web.env", &variables)];
+
+    let (text, code) = run_capped("env file", "lint s.yml", &files);
+    assert!(
+        text.contains("web.env is over the limit of 1 MiB for an env file"),
+        "{text}"
+    );
+    assert_eq!(code, 2);
+
+    let (text, code) = run_capped("many runs", "check s.yml --runs 200000000", &files);
+    assert!(text.contains("is not in 1..=100000000"), "{text}");
+    assert_eq!(code, 2);
+}

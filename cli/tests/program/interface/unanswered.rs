@@ -107,9 +107,9 @@ fn absurd_options_are_refused() {
         "cluster: {managers: 3, workers: 2}\nsteps: [{run: docker service create -d app}]";
     let said = [
         "check f --seeds 200000000",
-        "check f --seeds 100000000 --runs 4000000000",
+        "check f --seeds 100000000 --runs 100000000 --random-runs 3900000000",
         "check f --seeds 5000000 --runs 6000000",
-        "check f --faults 3 --seeds 9000 --runs 4000000000",
+        "check f --faults 3 --seeds 9000 --runs 100000000",
         "check f --depth 2 --seeds 90000000 --runs 90000000",
         "sweep f --seeds 200000000",
         "sweep f --vary A=1..9,1..999999",
@@ -127,7 +127,7 @@ fn absurd_options_are_refused() {
         error: invalid value '200000000' for '--seeds <N>': 200000000 is not in 1..=100000000
         f:1:1: error[E0008]: the search has 4000000000 runs, and the limit is 100000000: ask for fewer seeds or runs
         f:1:1: error[E0008]: the search has 210000000 cases, and the limit is 20000000: ask for fewer seeds or runs; `--budget 10` allows ten times as much
-        f:1:1: error[E0008]: the search has 113346000 runs, and the limit is 100000000: ask for fewer seeds or runs
+        f:1:1: error[E0008]: the search has 100000000 cases, and the limit is 20000000: ask for fewer seeds or runs; `--budget 10` allows ten times as much
         f:1:1: error[E0008]: the search has 90000000 cases, and the limit is 20000000: ask for fewer seeds or runs; `--budget 10` allows ten times as much
         swarmlab: that makes 200000000 runs, and the limit is 100000000: vary less, or in larger steps (10..100..10)
         error: invalid value 'A=1..9,1..999999' for '--vary <NAME=VALUES>': with `1..999999`, the ranges have more than 1000000 values: use larger steps

@@ -341,3 +341,17 @@ fn sentences_have_the_names_of_the_file_and_commands_the_full_ones() {
             .contains("+ services shop_api, shop_db")
     );
 }
+
+#[test]
+fn a_report_names_the_findings_for_which_it_has_tested_no_fix() {
+    let services = (0..26).map(|it| {
+        format!("  s{it:02}: {{image: nginx, deploy: {{restart_policy: {{condition: none}}}}, ports: ['{}:80']}}\n", 8000 + it)
+    });
+    let stack = services.fold("services:\n".to_owned(), |text, line| text + &line);
+
+    let report = Project::of(&[("s.yml", &stack)]).words("check s.yml --nodes 1+0 --faults 0");
+    assert!(
+        report.contains("To save time, no fix was tested for 4 findings of s24, s25 and s00."),
+        "{report}"
+    );
+}

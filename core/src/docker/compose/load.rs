@@ -479,6 +479,15 @@ fn environment(
     Ok(resolved.collect_tree())
 }
 
+/// The limit for a file of the key `env_file`, which is also that for a stack file.
+pub(crate) const ENV_FILE_BYTES_MAX: usize = 1 << 20;
+
+/// Returns the message for an env file that is over [`ENV_FILE_BYTES_MAX`].
+pub(crate) fn env_file_too_large(name: &str) -> String {
+    let mebibytes = ENV_FILE_BYTES_MAX >> 20;
+    format!("{name} is over the limit of {mebibytes} MiB for an env file")
+}
+
 /// Reads the files of the key `env_file`. The last line that sets a variable counts.
 fn env_file_variables(
     files: &ComposeNode,
@@ -491,6 +500,9 @@ fn env_file_variables(
     for file in texts(files) {
         let path = absolute(context.directory, &file);
         let content = context.client.read(&path).map_err(at_files)?;
+        if content.len() > ENV_FILE_BYTES_MAX {
+            return Err(at_files(env_file_too_large(&file)).unsupported());
+        }
         let text = content.strip_prefix(BYTE_ORDER_MARK).unwrap_or(content);
         for line in text.lines() {
             let variable = parse_env_line(line, context.client)

@@ -49,7 +49,8 @@ pub use convert::{convert_service, networks};
 pub(crate) use error::ComposeError;
 pub(crate) use literal::LiteralText;
 pub(crate) use load::{
-    FileUse, env_files, file_uses, parse_env_line, referred_files, require_images,
+    ENV_FILE_BYTES_MAX, FileUse, env_file_too_large, env_files, file_uses, parse_env_line,
+    referred_files, require_images,
 };
 pub use load::{Purpose, further_files, load_files};
 pub(crate) use outline::StackOutline;

@@ -12,7 +12,7 @@ use crate::tools::check::operations::derive::{self, DerivedOperations};
 use crate::tools::check::operations::left_out;
 use crate::tools::deploy::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
 use crate::tools::deploy::plan::{Deployment, DeploymentPlan, PlanOptions, SettledCluster};
-use crate::tools::deploy::project::conclude_reviewed;
+use crate::tools::deploy::project::{add_mistakes_of_scenario, conclude_reviewed};
 use crate::tools::deploy::sizing::{self, Lose, ResizableCluster, Sizing};
 use crate::tools::what_if::experiment::{Experiment, ExperimentResult};
 
@@ -147,12 +147,14 @@ impl Lab {
             reboot_ns: nanoseconds(reboot),
             order: Order::Best,
         };
-        let rehearsal = Rehearsal::prepare(&self.scenario()?, &self.budget.into(), &options)
+        let scenario = self.scenario()?;
+        let rehearsal = Rehearsal::prepare(&scenario, &self.budget.into(), &options)
             .map_err(|it| Error::Scenario(it.to_string()))?;
 
         let orders = rehearsal.orders().iter();
         let played = orders.map(|(by, nodes)| rehearsal.play(*by, nodes));
-        let (best, _others) = maintenance::best(played.collect());
+        let (mut best, _others) = maintenance::best(played.collect());
+        add_mistakes_of_scenario(&mut best.verdict, &scenario, &self.budget.into());
         Ok(best)
     }
 
@@ -161,8 +163,14 @@ impl Lab {
     pub fn size(&self, files: &[&str], lose: &Lose) -> Result<Sizing, Error> {
         let files: Vec<String> = files.iter().map(|&it| it.to_owned()).collect();
         let stacks = Deployment::of_files(&files);
-        let cluster = ResizableCluster::of(self.cluster_for(&stacks)?, &self.budget.into());
-        sizing::size(&cluster, &stacks, lose).map_err(|it| Error::Scenario(it.to_string()))
+        let scenario = self.cluster_for(&stacks)?;
+        let cluster = ResizableCluster::of(scenario.clone(), &self.budget.into());
+        let mut sizing =
+            sizing::size(&cluster, &stacks, lose).map_err(|it| Error::Scenario(it.to_string()))?;
+        if files.is_empty() {
+            add_mistakes_of_scenario(&mut sizing.verdict, &scenario, &self.budget.into());
+        }
+        Ok(sizing)
     }
 
     /// Returns the scenario with the files that deploying `stacks` reads.

@@ -7,3 +7,4 @@ mod proved_clusters;
 mod random_runs;
 mod selector_searches;
 mod sequences;
+mod shortcuts;

@@ -83,6 +83,7 @@ fn data_is_left_behind_also_when_a_task_returns_to_an_old_copy() {
     let maintenance = Lab::new(text).maintain(Duration::from_mins(1));
     expect![[r#"
         maintain/data-left-behind/db (critical) fails: db.1 finds an older volume rows on worker1, while its latest data is on worker2
+        maintain/local-volume/db (high) fails: db has a problem: the volume rows at /rows is local to a node, and 2 nodes may run the task. A task that moves finds an empty volume
         maintain/outage/db (low) fails: db is down for 510ms, while worker2 is out of service
     "#]].assert_eq(&listed(&maintenance.expect("a maintenance").verdict));
 }

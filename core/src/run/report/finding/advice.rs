@@ -234,7 +234,9 @@ pub(crate) fn trial_lines(
     }
     if !untried.is_empty() {
         let changes = untried.join("; ");
-        lines.push(format!("Not tried, for lack of `--runs`: {changes}."));
+        lines.push(format!(
+            "Not tried, because they failed for similar findings: {changes}."
+        ));
     }
     lines
 }

@@ -1,11 +1,11 @@
-//! The fixes that a check advises, and what is left once all of them are made.
+//! The fixes that a command advises, and what is left once all of them are made.
 
 use serde::Serialize;
 
 use super::Advice;
 use crate::run::report::certainty::Certainty;
 
-/// The fixes that a check advises, the most important first.
+/// The fixes that a command advises, the most important first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub(crate) struct FixPlan {
@@ -13,7 +13,11 @@ pub(crate) struct FixPlan {
     pub(crate) fixes: Vec<PlannedFix>,
     /// The findings against which changes were tried in vain.
     pub(crate) unfixed: Vec<UnfixedFinding>,
-    /// The check with all of the fixes. Absent if there is none.
+    /// The IDs of the findings against which no change was tried, because there are too many, or
+    /// because the changes have failed for similar findings.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) untried: Vec<String>,
+    /// The command with all of the fixes. Absent if there is none.
     pub(crate) together: Option<JointTest>,
 }
 
@@ -50,13 +54,13 @@ pub(crate) struct UnfixedFinding {
     pub(crate) rejected: Vec<String>,
 }
 
-/// The result of repeating a check with all of its fixes.
+/// The result of repeating a command with all of its fixes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub(crate) struct JointTest {
-    /// How much that check has tried.
+    /// How much the command has tried, if it is a search.
     pub(crate) certainty: Option<Certainty>,
-    /// Whether that check passes, without accepted findings and `--fail-on`.
+    /// Whether the command passes, without accepted findings and `--fail-on`.
     pub(crate) passes: bool,
     /// A sentence for each kind of harm that is left, the worst first.
     pub(crate) left: Vec<String>,

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use super::Verdict;
+use super::failing::FindingGround;
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::run::report::finding::{
     Advice, FindingKind, FindingReview, FindingSeverity, FixPlan, RatedFinding,
@@ -169,13 +170,22 @@ impl Verdict {
     }
 
     /// Returns the findings for which remedies are tested: the worst ones, except those that are
-    /// probably intended.
-    pub(crate) fn findings_to_remedy(&self) -> Vec<RatedFinding> {
-        self.worst_findings()
-            .into_iter()
-            .filter(|it| !it.is_intended())
-            .cloned()
-            .collect()
+    /// probably intended. The other mistakes of their services follow, since a fix that leaves one
+    /// of them can do harm.
+    pub(crate) fn findings_to_remedy(&self) -> Vec<&RatedFinding> {
+        let mut findings = self.worst_findings();
+        findings.retain(|it| !it.is_intended());
+
+        let services: Vec<&str> = findings.iter().filter_map(|it| it.service()).collect();
+        for finding in self.ranked().into_iter().flatten() {
+            if finding.ground == FindingGround::Mistake
+                && finding.service().is_some_and(|it| services.contains(&it))
+                && !findings.contains(&finding)
+            {
+                findings.push(finding);
+            }
+        }
+        findings
     }
 
     /// Whether the verdict fails only for what the user may well choose to live with: single points
@@ -206,7 +216,7 @@ impl Verdict {
         }
     }
 
-    /// Records the fixes that a check advises, and notes each on its findings. An empty plan is
+    /// Records the fixes that a command advises, and notes each on its findings. An empty plan is
     /// dropped.
     pub(crate) fn set_fixes(&mut self, plan: FixPlan) {
         for (_, id, change) in plan.changes() {

@@ -1,4 +1,4 @@
-//! Makes one fix for each service of the changes that a check has tested together.
+//! Makes one fix for each service of the changes that were tested together.
 
 use std::mem::discriminant;
 

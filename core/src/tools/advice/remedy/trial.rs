@@ -1,10 +1,10 @@
 //! Tests remedies. For every command, "tested" means that the user's command was repeated with the
 //! change, and no longer reported the finding.
 
+use super::RemedyChange;
 use super::probe::{self, ServiceProbe};
 use super::restart::NodeKnowledge;
 use super::safety::ChangeRisks;
-use super::{RemedyChange, RemedyNeed};
 use crate::base::collections::FlatSet;
 use crate::node::proxy::ProxyRoutes;
 use crate::run::report::finding::{
@@ -73,7 +73,7 @@ pub(crate) enum TrialFailure {
     Rejected,
     /// The change fails for a reason that the report gives.
     RejectedFor(String),
-    /// The test of the change was stopped before it finished.
+    /// The test of the change was left out, or stopped before it finished.
     Untried,
 }
 
@@ -84,13 +84,6 @@ pub(crate) struct Trials {
     pub(crate) rejected: Vec<String>,
     pub(crate) untried: Vec<String>,
 }
-
-/// Repeats the user's command with a change. The callback must pass the changed, settled cluster to
-/// its second argument before it starts any long search.
-type RerunWithChange<'a> = &'a mut dyn FnMut(
-    &RemedyChange,
-    &mut dyn FnMut(&Simulation) -> Result<(), TrialFailure>,
-) -> Result<Verdict, TrialFailure>;
 
 /// The unchanged cluster and the command's findings on it, against which remedies are compared.
 pub(crate) struct TrialCluster<'c> {
@@ -141,23 +134,6 @@ impl TrialCluster<'_> {
         advice
     }
 
-    /// Tests the possible fixes for a finding in turn, up to the first that works. Returns that
-    /// fix, if any, and the changes that were rejected or not tested to the end.
-    pub(crate) fn try_changes(&self, need: &RemedyNeed<'_>, rerun: RerunWithChange<'_>) -> Trials {
-        let mut trials = Trials::default();
-        for change in self.candidates(need) {
-            match self.try_change(need.finding, &change, &mut *rerun) {
-                Ok(mut advice) => {
-                    self.add_instructions(&mut advice, &change, &self.risks(&change));
-                    trials.found = Some((change, advice));
-                    break;
-                }
-                Err(failure) => self.note_failure(&mut trials, &change, failure),
-            }
-        }
-        trials
-    }
-
     /// Adds a change that is no remedy to `trials`.
     pub(crate) fn note_failure(
         &self,
@@ -171,24 +147,6 @@ impl TrialCluster<'_> {
             TrialFailure::RejectedFor(reason) => trials.rejected.push(format!("{what} ({reason})")),
             TrialFailure::Untried => trials.untried.push(what),
         }
-    }
-
-    /// Tests one change against a finding. If the change helps, describes it with its side effects
-    /// and the certainty of the test.
-    fn try_change(
-        &self,
-        finding: &RatedFinding,
-        change: &RemedyChange,
-        rerun: RerunWithChange<'_>,
-    ) -> Result<Advice, TrialFailure> {
-        // `rerun` shows the changed cluster to this closure before its long search, so that the
-        // probe can reject the change early.
-        let mut probed = ProbedChange::default();
-        let after = rerun(change, &mut |settled| {
-            probed = self.probe(finding, change, settled)?;
-            Ok(())
-        })?;
-        self.evaluate(finding, change, &probed, after)
     }
 
     /// Decides whether a change has removed a finding. `after` is the result of the user's command

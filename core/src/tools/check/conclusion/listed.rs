@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::PlayedSearch;
 use crate::run::report::verdict::Verdict;
-use crate::tools::batch::Batch;
+use crate::tools::batch::{Batch, Invalid};
 use crate::tools::check::failures::batch::CaseBatch;
 use crate::tools::check::failures::check::CaseResult;
 use crate::tools::check::failures::player::CaseProgress;
@@ -55,6 +55,83 @@ pub trait ListedSearch: Batch + PlayedSearch<Run = <Self as Batch>::Summary> {
     /// Whether no run after these can change the verdict.
     fn is_decided(&self, _results: &[Self::Run]) -> bool {
         false
+    }
+}
+
+/// The turns of a search that have to be played before more runs can be listed.
+pub struct SearchLevel<'s, S> {
+    search: &'s S,
+    turns: Range<usize>,
+}
+
+impl<'s, S: ListedSearch> SearchLevel<'s, S> {
+    /// Returns the level that a search has to play next. None once its runs are listed.
+    pub fn next_of(search: &'s S) -> Option<Self> {
+        let turns = search.level()?;
+        Some(Self { search, turns })
+    }
+
+    /// Returns the numbers that the turns have in their search.
+    pub fn turns(&self) -> Range<usize> {
+        self.turns.clone()
+    }
+}
+
+impl<S: ListedSearch> Batch for SearchLevel<'_, S> {
+    type Player = S::Player;
+    type Summary = S::Turn;
+
+    fn id(&self) -> &str {
+        self.search.id()
+    }
+
+    fn run_count(&self) -> usize {
+        self.turns.len()
+    }
+
+    fn play(
+        &self,
+        player: &mut S::Player,
+        number: usize,
+        _: Option<&mut String>,
+    ) -> Result<S::Turn, Invalid> {
+        Ok(self.search.play_level(player, self.turns.start + number))
+    }
+
+    fn read(&self, _: &str) -> Result<S::Turn, String> {
+        Err("the states of a search are not stored".to_owned())
+    }
+}
+
+/// The listed runs of a search in another order.
+pub(super) struct SelectedRuns<'s, S> {
+    pub(super) search: &'s S,
+    pub(super) numbers: &'s [usize],
+}
+
+impl<S: Batch> Batch for SelectedRuns<'_, S> {
+    type Player = S::Player;
+    type Summary = S::Summary;
+
+    fn id(&self) -> &str {
+        self.search.id()
+    }
+
+    fn run_count(&self) -> usize {
+        self.numbers.len()
+    }
+
+    fn play(
+        &self,
+        player: &mut S::Player,
+        number: usize,
+        records: Option<&mut String>,
+    ) -> Result<S::Summary, Invalid> {
+        self.search.play(player, self.numbers[number], records)
+    }
+
+    fn read(&self, record: &str) -> Result<S::Summary, String> {
+        self.search.read(record)
     }
 }
 

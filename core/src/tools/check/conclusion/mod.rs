@@ -5,8 +5,8 @@
 // and `chains` plays it with a log of causes. `counterexample` presents it with the `account` that
 // `swarmlab run` would give, and `remedies` tests changes against it. `failures` and `operations`
 // choose the runs for that, and hold the results of the two searches. `table` says what
-// becomes of each service, and `fix_plan` tests fixes together. `overview` writes the report of
-// both searches, and `report` lists their requirements.
+// becomes of each service, and `fix_plan` tests fixes together, for which `repeat` plays the search
+// again. `overview` writes the report of both searches, and `report` lists their requirements.
 pub(crate) mod account;
 pub(crate) mod chains;
 pub(crate) mod counterexample;
@@ -19,6 +19,7 @@ pub(crate) mod overview;
 pub(crate) mod reduction;
 pub(crate) mod remarks;
 pub(crate) mod remedies;
+mod repeat;
 pub(crate) mod report;
 mod room;
 pub(crate) mod table;
@@ -27,7 +28,7 @@ use serde::Serialize;
 
 use self::failures::document::document;
 use self::failures::findings::Findings;
-pub use self::listed::ListedSearch;
+pub use self::listed::{ListedSearch, SearchLevel};
 use self::odds::measure_slow_node_odds;
 use self::operations::findings::SequenceFindings;
 use self::overview::SearchOverview;
@@ -39,6 +40,7 @@ use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Budget;
 use crate::tools::advice::remedy::RemedyInput;
+use crate::tools::batch::Batch;
 use crate::tools::check::failures::batch::CaseBatch;
 use crate::tools::check::failures::check::{CaseResult, Check};
 use crate::tools::check::failures::player::CheckPlayer;
@@ -66,9 +68,30 @@ pub trait ReportRequest {
     /// Whether remedies are tested.
     fn tries_remedies(&self) -> bool;
 
-    /// Called before each run that tests a remedy, with the numbers of finished and known runs.
-    /// False stops the test.
+    /// Called while remedies are tested, with the finished and the known number of findings or
+    /// runs. False stops the test.
     fn goes_on(&self, done: usize, known: usize) -> bool;
+
+    /// Plays runs that test remedies, and passes their results on in order until `on_run` returns
+    /// false. A caller with threads can play them side by side.
+    fn play_batch<B: Batch>(&self, batch: &B, on_run: &mut dyn FnMut(B::Summary) -> bool) {
+        let mut player = B::Player::default();
+        let count = batch.run_count();
+        for number in 0..count {
+            let is_wanted = batch
+                .play(&mut player, number, None)
+                .is_ok_and(&mut *on_run);
+            if !is_wanted || !self.goes_on(number, count) {
+                return;
+            }
+        }
+    }
+
+    /// Called before remedies are tested, which can take longer than the search. They do not change
+    /// the [opening](SearchReport::opening_length) of the report.
+    fn show_answer(&self, _findings: &impl SearchReport) -> Result<(), Self::Error> {
+        Ok(())
+    }
 
     /// Lets the caller amend the verdict before the worst findings are chosen, for example with a
     /// review of the stack files or with accepted findings.
@@ -101,6 +124,9 @@ pub trait SearchReport: Serialize {
         self.to_document(file, extent)
     }
 
+    /// Returns how many of the first parts of [`Self::to_overview`] have the answer and the table.
+    fn opening_length(&self) -> usize;
+
     /// Returns the lines of the short report that say what the search tried.
     fn scope(&self) -> String;
 
@@ -123,12 +149,9 @@ pub trait PlayedSearch {
     #[doc(hidden)]
     fn verdict_of(findings: &mut Self::Findings) -> &mut Verdict;
     #[doc(hidden)]
-    fn add_details(
-        &self,
-        findings: &mut Self::Findings,
-        results: &[Self::Run],
-        request: &impl ReportRequest,
-    );
+    fn add_details(&self, findings: &mut Self::Findings, results: &[Self::Run], extent: Extent);
+    #[doc(hidden)]
+    fn add_remedies(&self, findings: &mut Self::Findings, request: &impl ReportRequest);
 }
 
 /// Returns the findings of a search with their counterexamples, odds, causes and remedies.
@@ -139,8 +162,14 @@ pub fn conclude<S: PlayedSearch, R: ReportRequest>(
 ) -> Result<S::Findings, R::Error> {
     let mut findings = search.evaluate(results, request.extent());
     request.review(S::verdict_of(&mut findings))?;
-    if request.is_written() {
-        search.add_details(&mut findings, results, request);
+    if !request.is_written() {
+        return Ok(findings);
+    }
+
+    search.add_details(&mut findings, results, request.extent());
+    if request.tries_remedies() {
+        request.show_answer(&findings)?;
+        search.add_remedies(&mut findings, request);
     }
     Ok(findings)
 }
@@ -175,22 +204,23 @@ impl PlayedSearch for Check {
         &mut findings.verdict
     }
 
-    fn add_details(&self, findings: &mut Findings, _: &[Self::Run], request: &impl ReportRequest) {
+    fn add_details(&self, findings: &mut Findings, _: &[Self::Run], extent: Extent) {
         if let Some(table) = &mut findings.table {
             table.mark_one_offs(&findings.verdict);
         }
-        findings.measure_odds(request.extent());
+        findings.measure_odds(extent);
         let mut runner = CaseRunner::new(&findings.check, CheckPlayer::default(), None);
         measure_slow_node_odds(&mut findings.verdict, &findings.origins, &mut runner);
 
         findings.note_counterexamples();
         findings.note_counterexamples_of_commands();
-        if shows_causes(&findings.verdict, request.extent()) {
+        if shows_causes(&findings.verdict, extent) {
             findings.explain();
         }
-        if request.tries_remedies() {
-            findings.add_fixes(request);
-        }
+    }
+
+    fn add_remedies(&self, findings: &mut Findings, request: &impl ReportRequest) {
+        findings.add_fixes(request);
     }
 }
 
@@ -210,8 +240,12 @@ impl PlayedSearch for CaseBatch {
         &mut findings.verdict
     }
 
-    fn add_details(&self, findings: &mut Findings, _: &[CaseResult], request: &impl ReportRequest) {
-        self.check().add_details(findings, &[], request);
+    fn add_details(&self, findings: &mut Findings, _: &[CaseResult], extent: Extent) {
+        self.check().add_details(findings, &[], extent);
+    }
+
+    fn add_remedies(&self, findings: &mut Findings, request: &impl ReportRequest) {
+        findings.add_fixes(request);
     }
 }
 
@@ -235,21 +269,22 @@ impl PlayedSearch for SequenceBatch {
         &self,
         findings: &mut SequenceFindings,
         results: &[SequenceResult],
-        request: &impl ReportRequest,
+        extent: Extent,
     ) {
-        self.complete_shown(findings, results, request.extent());
+        self.complete_shown(findings, results, extent);
         measure_slow_node_odds(
             &mut findings.verdict,
             &findings.origins,
             &mut self.runner(results),
         );
 
-        if shows_causes(&findings.verdict, request.extent()) {
+        if shows_causes(&findings.verdict, extent) {
             self.explain(findings);
         }
-        if request.tries_remedies() {
-            self.add_fixes(findings, request);
-        }
+    }
+
+    fn add_remedies(&self, findings: &mut SequenceFindings, request: &impl ReportRequest) {
+        self.add_fixes(findings, request);
     }
 }
 
@@ -274,6 +309,10 @@ impl SearchReport for Findings {
         self.report(file, extent, run_command)
     }
 
+    fn opening_length(&self) -> usize {
+        self.overview(None).opening_length()
+    }
+
     fn counterexamples(&self) -> Vec<(String, ParsedScenario)> {
         let requirements = self.promises.iter().enumerate();
         let scenarios = requirements.filter_map(|(index, finding)| {
@@ -283,6 +322,20 @@ impl SearchReport for Findings {
             Some((finding.promise.to_string(), scenario))
         });
         scenarios.collect()
+    }
+}
+
+impl SequenceFindings {
+    fn overview(&self) -> SearchOverview<'_> {
+        SearchOverview {
+            verdict: &self.verdict,
+            table: None,
+            failed_steps: Vec::new(),
+            worst_failures: FlatMap::new(),
+            scope: self.covered_with_zones(),
+            scope_notes: self.scope_notes(),
+            run_command: None,
+        }
     }
 }
 
@@ -302,16 +355,12 @@ impl SearchReport for SequenceFindings {
     }
 
     fn to_overview(&self, file: &str, extent: Extent, _: Option<&str>) -> Document {
-        let overview = SearchOverview {
-            verdict: &self.verdict,
-            table: None,
-            failed_steps: Vec::new(),
-            worst_failures: FlatMap::new(),
-            scope: self.covered_with_zones(),
-            scope_notes: self.scope_notes(),
-            run_command: None,
-        };
-        overview.document(self.document(file, extent), extent)
+        self.overview()
+            .document(self.document(file, extent), extent)
+    }
+
+    fn opening_length(&self) -> usize {
+        self.overview().opening_length()
     }
 
     fn counterexamples(&self) -> Vec<(String, ParsedScenario)> {

@@ -3,8 +3,8 @@
 
 use std::cell::OnceCell;
 
-use super::ListedSearch;
-use super::report::Extent;
+use super::ReportRequest;
+use super::repeat::WatchedRequirements;
 use super::table::ServiceTable;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::report::finding::{Advice, FindingKind, RatedFinding, SwarmObserver};
@@ -14,14 +14,13 @@ use crate::run::simulation::{Budget, End, ExpectationOutcome, RunOptions, Simula
 use crate::swarm::Swarm;
 use crate::tools::advice::rehearse::{PATIENCE_NS, SettledCluster, next_second};
 use crate::tools::advice::remedy::{
-    RemedyChange, RemedyInput, RemedyNeed, TrialCluster, TrialFailure, Trials,
+    RemedyChange, RemedyInput, RemedyNeed, StoppedCommand, TrialCluster, TrialFailure, Trials,
 };
 use crate::tools::check::operations::tree::Coverage;
 use crate::tools::check::requirements::requirement::{MonitoredRequirement, Requirement};
-use crate::tools::check::rounds::GoOn;
 
 /// A finished search with its findings, as the test of a remedy needs them.
-pub(crate) trait RemedySearch: Sync {
+pub(crate) trait RemedySearch {
     /// Returns the user's scenario and the budget of a run. None if the search was interrupted, or
     /// wants no remedies.
     fn subject(&self) -> Option<(&ParsedScenario, Budget)>;
@@ -42,15 +41,15 @@ pub(crate) trait RemedySearch: Sync {
     /// Returns a scenario that repeats a finding. `index` is that of the finding's requirement.
     fn reproduction(&self, finding: &RatedFinding, index: Option<usize>) -> Option<ParsedScenario>;
 
-    /// Repeats the search, with all of its options, on a scenario that has some `changes`. Stops as
-    /// soon as one of the `watched` requirements breaks.
+    /// Repeats the search, with all of its options, on a scenario that has some `changes`. May
+    /// stop once one of the `watched` requirements has broken.
     fn search_again(
         &self,
         scenario: &ParsedScenario,
         changes: &[&RemedyChange],
-        watched: &[&Requirement],
-        should_continue: GoOn<'_>,
-    ) -> Result<RepeatedSearch, StoppedSearch>;
+        watched: &WatchedRequirements<'_>,
+        request: &impl ReportRequest,
+    ) -> Result<RepeatedSearch, StoppedCommand>;
 
     /// Returns what the search has found to become of each service, if it tells that.
     fn table(&self) -> Option<&ServiceTable> {
@@ -72,19 +71,6 @@ pub(crate) struct RepeatedSearch {
     pub(crate) table: Option<ServiceTable>,
     /// The sequences that a search with `--depth` has covered.
     pub(crate) coverage: Option<Coverage>,
-}
-
-/// Why a search with changes has ended without a result.
-pub(crate) struct StoppedSearch {
-    /// The position among the watched requirements of one that still breaks.
-    pub(crate) broken: Option<usize>,
-    pub(crate) why: TrialFailure,
-}
-
-impl From<TrialFailure> for StoppedSearch {
-    fn from(why: TrialFailure) -> Self {
-        Self { broken: None, why }
-    }
 }
 
 /// The changes that were tested against one finding.
@@ -156,95 +142,6 @@ impl<'n> SearchedNeed<'n> {
     }
 }
 
-/// The scenario of a search with some changes, and its cluster once that has settled.
-pub(super) struct ChangedCluster<'i> {
-    input: &'i dyn RemedyInput,
-    scenario: ParsedScenario,
-    pub(super) settled: Simulation,
-}
-
-impl ChangedCluster<'_> {
-    /// Repeats the search, and adds the findings that the user's command has beyond its own.
-    pub(super) fn search(
-        &self,
-        search: &impl RemedySearch,
-        changes: &[&RemedyChange],
-        watched: &[&Requirement],
-        should_continue: GoOn<'_>,
-    ) -> Result<RepeatedSearch, StoppedSearch> {
-        let mut repeated =
-            search.search_again(&self.scenario, changes, watched, should_continue)?;
-        self.input
-            .complete(&mut repeated.verdict, &self.scenario, &self.settled);
-        Ok(repeated)
-    }
-}
-
-/// Plays a search whose scenario has the changes under test, and returns its findings.
-///
-/// `watched` has the index of each watched requirement, if the search still has it. The search
-/// stops as soon as one breaks, and `rejection` says why from the number of that turn or run.
-pub(crate) fn play_trial<S: ListedSearch>(
-    mut search: S,
-    watched: &[Option<usize>],
-    should_continue: GoOn<'_>,
-    rejection: fn(&S, usize) -> TrialFailure,
-) -> Result<S::Findings, StoppedSearch> {
-    let mut player = S::Player::default();
-    let stop_if = |search: &S, number: usize, breaks: &dyn Fn(usize) -> bool| match watched
-        .iter()
-        .position(|it| it.is_some_and(breaks))
-    {
-        None => Ok(()),
-        broken => Err(StoppedSearch {
-            broken,
-            why: rejection(search, number),
-        }),
-    };
-
-    // Play the turns from which the search learns which runs it needs.
-    while let Some(level) = search.level() {
-        let mut turns = Vec::new();
-        for number in level.clone() {
-            let turn = search.play_level(&mut player, number);
-            stop_if(&search, number, &|index| S::turn_breaks(&turn, index))?;
-            if !should_continue(number, level.end) {
-                return Err(TrialFailure::Untried.into());
-            }
-            turns.push(turn);
-        }
-        search.add_level(turns);
-    }
-
-    // Play the runs that the search has listed.
-    let mut results = Vec::new();
-    for number in 0..search.run_count() {
-        let result = search
-            .play(&mut player, number, None)
-            .or(Err(TrialFailure::Rejected))?;
-        stop_if(&search, number, &|index| {
-            S::broken(&result).any(|it| it == index)
-        })?;
-        if !should_continue(number, search.run_count()) {
-            return Err(TrialFailure::Untried.into());
-        }
-        results.push(result);
-    }
-    Ok(search.evaluate(&results, Extent::BRIEF))
-}
-
-/// Returns the index of each of the `watched` requirements among those of a changed scenario.
-pub(crate) fn indexes_of(
-    watched: &[&Requirement],
-    requirements: &[MonitoredRequirement],
-) -> Vec<Option<usize>> {
-    let index_of = |wanted: &&Requirement| {
-        let mut candidates = requirements.iter();
-        candidates.position(|it| it.requirement == **wanted)
-    };
-    watched.iter().map(index_of).collect()
-}
-
 /// Returns a copy of `counterexample` in which the steps from `first_step` on, and the end, come
 /// `delay_ns` later. What has always to hold is checked only from `resumes_at` on.
 fn postpone(
@@ -306,23 +203,19 @@ impl<'s> SearchedCluster<'s> {
         }
     }
 
-    /// Makes changes to the input, and lets the cluster settle.
-    pub(super) fn with_changes<'i>(
+    /// Makes changes to the input, and returns its scenario with the cluster once that has settled.
+    pub(super) fn with_changes(
         &self,
-        input: &'i dyn RemedyInput,
+        input: &dyn RemedyInput,
         changes: &[&RemedyChange],
-    ) -> Result<ChangedCluster<'i>, TrialFailure> {
+    ) -> Result<(ParsedScenario, Simulation), TrialFailure> {
         let scenario = input
             .with_changes(self.scenario, changes)
             .ok_or(TrialFailure::Rejected)?;
         let settled = SettledCluster::of(&scenario, &self.options)
             .or(Err(TrialFailure::Rejected))?
             .simulation;
-        Ok(ChangedCluster {
-            input,
-            scenario,
-            settled,
-        })
+        Ok((scenario, settled))
     }
 
     /// Rejects a change with which `counterexample` still has the finding.

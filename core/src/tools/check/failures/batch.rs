@@ -203,7 +203,7 @@ impl CaseBatch {
     }
 
     /// Returns the case that run `number` plays, or to which its block belongs.
-    fn case(&self, number: usize) -> &Case {
+    pub(crate) fn case(&self, number: usize) -> &Case {
         match &self.runs[number] {
             CaseBatchRun::Case(index) => &self.check.cases[*index],
             CaseBatchRun::Block(block) => &self.check.cases[block.case],

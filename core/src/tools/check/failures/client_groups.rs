@@ -101,6 +101,12 @@ impl ClientGroups {
         run.stop_clients(&clients);
         StoppedClients(stamps)
     }
+
+    /// Stops all generated clients, for a run whose requests nobody looks at.
+    pub(crate) fn stop_all(&self, run: &mut Simulation) {
+        let clients = self.groups.iter().flat_map(|group| &group.clients);
+        run.stop_clients(&clients.copied().collect());
+    }
 }
 
 impl StoppedClients {
@@ -196,5 +202,13 @@ steps:
             missed += usize::from(resting.has_missed_change(&run));
         }
         assert!(missed > 0 && rested > missed, "{rested} and {missed}");
+
+        // The table plays some runs again without any client.
+        let [table, table_with_clients] = [check, busy].map(|check| {
+            let results = check.play_all();
+            serde_json::json!(check.findings_without_odds(results, 0).table).to_string()
+        });
+        assert_eq!(table, table_with_clients);
+        assert!(table.contains("down-until-repair"), "{table}");
     }
 }

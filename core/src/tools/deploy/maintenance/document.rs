@@ -9,6 +9,7 @@ use crate::run::report::document::{
 };
 use crate::run::report::finding::{FindingKind, OUTAGE_MIN_NS, RatedFinding, untested};
 use crate::run::report::routes::RouteResult;
+use crate::run::report::verdict::failing::FindingGround;
 use crate::state::message::listed;
 use crate::tools::deploy::plan::{Interruption, Shortfall};
 
@@ -109,6 +110,7 @@ fn has_section_for(maintenance: &Maintenance, finding: &RatedFinding) -> bool {
     let name = &finding.subject.name;
     let mut turns = maintenance.nodes.iter();
     match finding.kind {
+        _ if finding.ground == FindingGround::Mistake => false,
         FindingKind::Outage => turns
             .flat_map(NodeMaintenance::outages)
             .any(|it| it.service == *name),

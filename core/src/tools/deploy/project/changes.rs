@@ -1,16 +1,19 @@
 //! Tests remedies for stack files by repeating each command, as the user would after editing the
 //! files.
 
+use std::cell::RefCell;
+
 use super::StackReview;
 use crate::run::report::finding::{
-    Advice, FindingKind, FindingSeverity, RatedFinding, StackEdit, SwarmObserver,
+    Advice, FindingKind, FindingSeverity, JointTest, RatedFinding, StackEdit, SwarmObserver,
 };
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::swarm::Swarm;
 use crate::tools::advice::remedy::{
-    NodeKnowledge, RemedyChange, RemedyInput, RemedyNeed, TrialCluster, TrialFailure, joined_edits,
+    NodeKnowledge, RemedyChange, RemedyInput, RemedyNeed, RepeatableCommand, RepeatedCommand,
+    StoppedCommand, TrialCluster, TrialFailure, joined_edits,
 };
 use crate::tools::check::conclusion::ReviewedInput;
 use crate::tools::deploy::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
@@ -94,7 +97,7 @@ impl StackReview<'_> {
         ReviewedInput(self)
     }
 
-    /// Tests remedies for the worst findings of `maintain` by repeating it with each change, and
+    /// Tests remedies for the worst findings of `maintain` by repeating it with the changes, and
     /// adds the results to `maintenance`.
     pub fn test_maintenance(
         &self,
@@ -103,8 +106,8 @@ impl StackReview<'_> {
         options: &RunOptions,
     ) {
         let maintenance_options = options_to_repeat(maintenance);
-        let mut maintain_with = |change: &RemedyChange| {
-            let changed = self.with_changes(scenario, &[change])?;
+        let maintain_with = |changes: &[&RemedyChange]| {
+            let changed = self.with_changes(scenario, changes)?;
             let rehearsal = Rehearsal::prepare(&changed, options, &maintenance_options).ok()?;
             let results = rehearsal
                 .orders()
@@ -114,16 +117,14 @@ impl StackReview<'_> {
 
             let review = self.project.review(&changed, options).ok()?;
             review.judge(&mut best.verdict, &changed);
-            Some((best.verdict, review.simulation))
+            Some(RepeatedCommand {
+                verdict: best.verdict,
+                settled: review.simulation,
+            })
         };
 
         let swarm = self.simulation.swarm();
-        self.test_remedies(
-            &mut maintenance.verdict,
-            scenario,
-            swarm,
-            &mut maintain_with,
-        );
+        self.plan_fixes(&mut maintenance.verdict, scenario, swarm, &maintain_with);
     }
 
     /// Tests remedies for the worst findings of [`super::StackProject::size`], and adds the results
@@ -132,27 +133,49 @@ impl StackReview<'_> {
         let needed_workers = sizing.workers;
 
         // The changes with which the cluster needs more workers, each with that number.
-        let mut growing_changes = Vec::new();
-        let mut size_with = |change: &RemedyChange| {
-            let (resized, review) = self.project.size(&cluster.changed(change)?, lose).ok()?;
+        let growing_changes = RefCell::new(Vec::new());
+        let size_with = |changes: &[&RemedyChange]| {
+            let mut changed = cluster.clone();
+            for change in changes {
+                changed = changed.changed(change)?;
+            }
+            let (resized, review) = self.project.size(&changed, lose).ok()?;
             if let Some(count) = resized.workers
                 && needed_workers.is_none_or(|needed| count > needed)
             {
-                growing_changes.push((change.clone(), count));
+                let changes: Vec<RemedyChange> = changes.iter().copied().cloned().collect();
+                growing_changes.borrow_mut().push((changes, count));
             }
-            Some((resized.verdict, review.simulation))
+            Some(RepeatedCommand {
+                verdict: resized.verdict,
+                settled: review.simulation,
+            })
         };
         let swarm = self.simulation.swarm();
-        let remedies = self.test_remedies(
-            &mut sizing.verdict,
-            &cluster.scenario,
-            swarm,
-            &mut size_with,
-        );
+        let fixed = self.plan_fixes(&mut sizing.verdict, &cluster.scenario, swarm, &size_with);
 
-        for (finding_id, change) in remedies {
-            if let Some((_, count)) = growing_changes.iter().find(|(it, _)| *it == change) {
-                add_cost_of_workers(&mut sizing.verdict, &finding_id, *count);
+        let growing_changes = growing_changes.into_inner();
+        let workers_with = |changes: &[&RemedyChange]| {
+            let (_, count) = growing_changes.iter().find(|(tested, _)| {
+                changes.iter().all(|&it| tested.contains(it))
+                    && tested.iter().all(|it| changes.contains(&it))
+            })?;
+            Some(*count)
+        };
+        let all_changes: Vec<&RemedyChange> = fixed.iter().map(|(_, change)| change).collect();
+        let most_alone = all_changes
+            .iter()
+            .filter_map(|&it| workers_with(&[it]))
+            .max();
+        let together = workers_with(&all_changes).filter(|&count| Some(count) > most_alone);
+
+        for (finding_id, change) in &fixed {
+            let alone =
+                workers_with(&[change]).map(|it| format!("the cluster then needs {it} workers"));
+            let joint =
+                together.map(|it| format!("with all fixes, the cluster needs {it} workers"));
+            for cost in alone.into_iter().chain(joint) {
+                add_cost(&mut sizing.verdict, finding_id, &cost);
             }
         }
 
@@ -185,47 +208,90 @@ impl StackReview<'_> {
         verdict
     }
 
-    /// Tests remedies for a command other than `check`. `rerun` repeats the command with a change,
-    /// and returns the verdict and the cluster. Returns the IDs of the findings that have a remedy,
-    /// each with its change, and notes the accepted and the rejected changes in `verdict`.
-    /// `before` is the swarm that shows where the data of the volumes is.
-    pub(super) fn test_remedies(
+    /// Plans the fixes for a command other than `check`, and notes them in `verdict`. Returns the
+    /// IDs of the findings that have a fix, each with its change. `before` is the swarm that shows
+    /// where the data of the volumes is.
+    pub(super) fn plan_fixes(
         &self,
         verdict: &mut Verdict,
         scenario: &ParsedScenario,
         before: &Swarm,
-        rerun: &mut dyn FnMut(&RemedyChange) -> Option<(Verdict, Simulation)>,
+        rerun: Rerun<'_>,
     ) -> Vec<(String, RemedyChange)> {
-        let mut remedies = Vec::new();
-        for finding in verdict.findings_to_remedy() {
-            let cluster = TrialCluster {
-                input: self,
-                scenario,
-                settled: &self.simulation,
-                before,
-                verdict,
-            };
-            // A plan's findings get the remedies for an update, and all others those for a failure.
-            let need = RemedyNeed {
+        let unchanged = verdict.clone();
+        let cluster = TrialCluster {
+            input: self,
+            scenario,
+            settled: &self.simulation,
+            before,
+            verdict: &unchanged,
+        };
+        // A plan's findings get the remedies for an update, and all others those for a failure.
+        let findings = unchanged.findings_to_remedy().into_iter();
+        let needs: Vec<_> = findings
+            .map(|finding| RemedyNeed {
                 has_failure: !self.is_of_deployment,
                 has_update: self.is_of_deployment,
-                ..RemedyNeed::of(&finding)
-            };
+                ..RemedyNeed::of(finding)
+            })
+            .collect();
 
-            // `check_cluster` rejects a change by what it finds in the changed cluster.
-            let trials = cluster.try_changes(&need, &mut |change, check_cluster| {
-                let (verdict, settled) = rerun(change).ok_or(TrialFailure::Rejected)?;
-                check_cluster(&settled)?;
-                Ok(verdict)
-            });
+        let command = RepeatableRehearsal {
+            rerun,
+            last: RefCell::new(None),
+        };
+        let needs: Vec<_> = needs.iter().collect();
+        let Some(mut planned) = cluster.plan_fixes(&needs, &command) else {
+            return Vec::new();
+        };
 
+        let mut fixed = Vec::new();
+        for (need, trials) in planned.trials {
+            let id = &needs[need].finding.id;
             let (change, advice) = trials.found.unzip();
-            verdict.note_trial(&|it| it.id == finding.id, advice.as_ref(), &trials.rejected);
-            if let Some(change) = change {
-                remedies.push((finding.id, change));
-            }
+            verdict.note_trial(&|it| it.id == *id, advice.as_ref(), &trials.rejected);
+            fixed.extend(change.map(|change| (id.clone(), change)));
         }
-        remedies
+        planned.plan.together = planned.after.map(|after| {
+            let left = after.worst_findings().into_iter();
+            JointTest {
+                certainty: None,
+                passes: after.passes,
+                left: left.map(|it| format!("{}.", it.text)).collect(),
+            }
+        });
+        verdict.set_fixes(planned.plan);
+        fixed
+    }
+}
+
+/// Repeats a command with changes. None if it cannot take them.
+type Rerun<'r> = &'r dyn Fn(&[&RemedyChange]) -> Option<RepeatedCommand>;
+
+/// `plan`, `maintain` or `size` as the planner repeats it.
+struct RepeatableRehearsal<'r> {
+    rerun: Rerun<'r>,
+    /// The last change that was probed, with its result. It is often the only one.
+    last: RefCell<Option<(RemedyChange, RepeatedCommand)>>,
+}
+
+impl RepeatableCommand for RepeatableRehearsal<'_> {
+    fn with_change(&self, _: usize, change: &RemedyChange) -> Result<Simulation, TrialFailure> {
+        let repeated = (self.rerun)(&[change]).ok_or(TrialFailure::Rejected)?;
+        let settled = repeated.settled.fork();
+        self.last.replace(Some((change.clone(), repeated)));
+        Ok(settled)
+    }
+
+    fn repeat(
+        &self,
+        changes: &[&RemedyChange],
+        _: &[usize],
+    ) -> Result<RepeatedCommand, StoppedCommand> {
+        match self.last.take() {
+            Some((change, repeated)) if changes == [&change] => Ok(repeated),
+            _ => (self.rerun)(changes).ok_or_else(|| TrialFailure::Rejected.into()),
+        }
     }
 }
 
@@ -255,13 +321,18 @@ fn advise_needed_workers(sizing: &mut Sizing) {
         .note_trial(&|it| it.kind == FindingKind::TooSmall, grown.as_ref(), &[]);
 }
 
-/// Adds to the remedy of a finding that the cluster needs `count` workers with it.
-fn add_cost_of_workers(verdict: &mut Verdict, finding_id: &str, count: usize) {
+/// Adds a cost to the fix of a finding.
+fn add_cost(verdict: &mut Verdict, finding_id: &str, cost: &str) {
     for review in verdict.reviews(&|it| it.id == finding_id) {
         if let Some(advice) = &mut review.change {
-            advice
-                .costs
-                .push(format!("the cluster then needs {count} workers"));
+            advice.costs.push(cost.to_owned());
+        }
+    }
+
+    let fixes = verdict.fixes.iter_mut().flat_map(|plan| &mut plan.fixes);
+    for fix in fixes.filter(|fix| fix.answers.iter().any(|id| id == finding_id)) {
+        if fix.change.costs.iter().all(|it| it != cost) {
+            fix.change.costs.push(cost.to_owned());
         }
     }
 }

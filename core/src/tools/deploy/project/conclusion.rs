@@ -6,6 +6,7 @@ use std::convert::Infallible;
 use super::{StackProject, StackReview};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::RunOptions;
 use crate::tools::check::conclusion::failures::findings::Findings;
 use crate::tools::check::conclusion::report::Extent;
 use crate::tools::check::conclusion::{PlayedSearch, ReportRequest, ReviewedInput, conclude};
@@ -25,6 +26,19 @@ pub fn conclude_reviewed<S: PlayedSearch>(
     remedies: Option<GoOn<'_>>,
 ) -> S::Findings {
     StackProject::default().conclude(search, results, Extent::FULL, remedies)
+}
+
+/// Adds the mistakes in the specs of a scenario or an import to the verdict of `maintain` or `size`,
+/// as `check` has them. Stack files get these from their review.
+pub fn add_mistakes_of_scenario(
+    verdict: &mut Verdict,
+    scenario: &ParsedScenario,
+    options: &RunOptions,
+) {
+    // The command itself reports a scenario that cannot start.
+    if let Ok(review) = StackProject::default().review(scenario, options) {
+        review.add_mistakes_without_files(verdict, scenario);
+    }
 }
 
 impl StackProject {

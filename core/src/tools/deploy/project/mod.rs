@@ -28,7 +28,7 @@ mod review;
 mod shared_files;
 pub(super) mod stack_edits;
 
-pub use conclusion::conclude_reviewed;
+pub use conclusion::{add_mistakes_of_scenario, conclude_reviewed};
 pub use facts::ProjectFacts;
 pub use files::{ProjectFile, is_stack_candidate, is_stack_file};
 #[cfg(feature = "schema")]
@@ -205,6 +205,13 @@ impl StackProject {
         for stack in self.stacks.clone() {
             for (path, usage) in compose::file_uses(&self.client, &stack.files) {
                 match read(&path)? {
+                    // Before the deployment would refuse it, each of its values would be masked.
+                    Some(text)
+                        if usage == FileUse::Variables
+                            && text.len() > compose::ENV_FILE_BYTES_MAX =>
+                    {
+                        return Err(compose::env_file_too_large(&self.relative(&path)));
+                    }
                     Some(text) => self.give(&path, text),
                     None => self.missing.push((path, usage)),
                 }

@@ -8,7 +8,7 @@ use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::state::model::TaskName;
-use crate::tools::advice::remedy::{RemedyChange, RemedyInput as _};
+use crate::tools::advice::remedy::{RemedyChange, RemedyInput as _, RepeatedCommand};
 use crate::tools::deploy::plan::{self, DeploymentPlan, PlanOptions, SettledCluster};
 
 /// The plans of the stacks of a project, up to the first that docker refuses.
@@ -140,31 +140,35 @@ impl<'p> ProjectPlans<'p> {
         let mut plan = plans.into_iter().reduce(DeploymentPlan::followed_by)?;
 
         if tests_changes && plan.refusal.is_none() {
-            self.review.test_remedies(
+            self.review.plan_fixes(
                 &mut plan.verdict,
                 &self.given_cluster,
                 self.start.swarm(),
-                &mut |change| self.plan_with(change),
+                &|changes| self.plan_with(changes),
             );
         }
         Some((plan, self.review))
     }
 
-    /// Plans the stacks again with a change. Returns the verdict and the resulting cluster.
-    fn plan_with(&self, change: &RemedyChange) -> Option<(Verdict, Simulation)> {
+    /// Plans the stacks again with changes.
+    fn plan_with(&self, changes: &[&RemedyChange]) -> Option<RepeatedCommand> {
         // Apply the spec edits only to the new deployment, not to the services that are already
         // running.
-        let changed = self.review.with_changes(&self.given_cluster, &[change])?;
+        let changed = self.review.with_changes(&self.given_cluster, changes)?;
+        let edits: Vec<_> = changes.iter().flat_map(|it| it.spec_edits()).collect();
         let mut cluster = self.given_cluster.clone();
         cluster.nodes = changed.nodes;
         let start = self
             .project
             .settle(&mut cluster, &self.run_options)
             .ok()?
-            .with_edits(&change.spec_edits());
+            .with_edits(&edits);
 
         let (plans, review) = self.project.plan_from(&start, &cluster, &self.options);
         let plan = plans.into_iter().reduce(DeploymentPlan::followed_by)?;
-        Some((plan.verdict, review.simulation))
+        Some(RepeatedCommand {
+            verdict: plan.verdict,
+            settled: review.simulation,
+        })
     }
 }

@@ -174,13 +174,7 @@ impl<'p> StackReview<'p> {
             of_specs.extend(self.mistakes_without_files(scenario));
         }
 
-        // The second writer that a failure causes has the same ID, and must not hide the mistake.
-        verdict.findings.retain(|seen| {
-            let mut mistakes = of_specs.iter().filter(|it| it.is_start_first_mistake());
-            seen.ground != FindingGround::Seen
-                || mistakes.all(|it| it.kind_and_subject() != seen.kind_and_subject())
-        });
-        verdict.add_findings(of_specs);
+        add_spec_findings(verdict, of_specs);
         if self.project.stacks.is_empty() {
             accept_ignored_by_steps(scenario, &mut verdict.findings);
         }
@@ -216,6 +210,17 @@ impl<'p> StackReview<'p> {
             findings.extend(dropped_ports(&stack.stack, &config));
         }
         findings
+    }
+
+    /// Adds the mistakes of a scenario or an import, and leaves the other findings as they are.
+    pub(super) fn add_mistakes_without_files(
+        &self,
+        verdict: &mut Verdict,
+        scenario: &ParsedScenario,
+    ) {
+        add_spec_findings(verdict, self.mistakes_without_files(scenario));
+        accept_ignored_by_steps(scenario, &mut verdict.findings);
+        verdict.apply_rule();
     }
 
     /// Returns the mistakes in the specs and the routes of a scenario or an import. The command's
@@ -653,6 +658,16 @@ impl<'p> StackReview<'p> {
             }
         }
     }
+}
+
+fn add_spec_findings(verdict: &mut Verdict, of_specs: Vec<RatedFinding>) {
+    // The second writer that a failure causes has the same ID, and must not hide the mistake.
+    verdict.findings.retain(|seen| {
+        let mut mistakes = of_specs.iter().filter(|it| it.is_start_first_mistake());
+        seen.ground != FindingGround::Seen
+            || mistakes.all(|it| it.kind_and_subject() != seen.kind_and_subject())
+    });
+    verdict.add_findings(of_specs);
 }
 
 /// Replaces the general advice of a finding where it does not suit the service.

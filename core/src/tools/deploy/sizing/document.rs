@@ -58,9 +58,11 @@ pub fn document(sizing: &Sizing) -> Document {
         &sizing.unavoidable,
     ));
 
-    // The sections above cover all findings except those about specs.
+    // The sections above cover all findings except those about specs and the mistakes.
     let shows_remedies = true;
-    let is_reported = |finding: &RatedFinding| !finding.kind.is_of_specs();
+    let is_reported = |finding: &RatedFinding| {
+        !finding.kind.is_of_specs() && finding.ground != FindingGround::Mistake
+    };
     parts.extend(sizing.verdict.other_findings(is_reported, shows_remedies));
 
     let size_rating = if sizing.succeeds() {

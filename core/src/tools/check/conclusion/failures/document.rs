@@ -22,10 +22,8 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
 }
 
 impl Findings {
-    /// Returns the report. `run_command` plays the checked input, and gets an `--if` for the worst
-    /// finding.
-    pub(crate) fn report(&self, file: &str, extent: Extent, run_command: Option<&str>) -> Document {
-        let overview = SearchOverview {
+    pub(crate) fn overview<'o>(&'o self, run_command: Option<&'o str>) -> SearchOverview<'o> {
+        SearchOverview {
             verdict: &self.verdict,
             table: self.table.as_ref(),
             failed_steps: self.failed_steps(),
@@ -33,8 +31,13 @@ impl Findings {
             scope: self.bounds(),
             scope_notes: self.further_searches(),
             run_command,
-        };
+        }
+    }
 
+    /// Returns the report. `run_command` plays the checked input, and gets an `--if` for the worst
+    /// finding.
+    pub(crate) fn report(&self, file: &str, extent: Extent, run_command: Option<&str>) -> Document {
+        let overview = self.overview(run_command);
         let requirements: Vec<_> = (0..self.promises.len())
             .map(|index| self.requirement_result(index))
             .collect();

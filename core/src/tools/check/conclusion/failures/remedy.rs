@@ -13,18 +13,21 @@ use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Budget;
 use crate::state::message::Message;
 use crate::swarm::Swarm;
-use crate::tools::advice::remedy::{ReleaseCause, RemedyChange, RemedyNeed, TrialFailure};
+use crate::tools::advice::remedy::{
+    ReleaseCause, RemedyChange, RemedyNeed, StoppedCommand, TrialFailure,
+};
 use crate::tools::batch::BatchIds;
 use crate::tools::check::conclusion::ReportRequest;
 use crate::tools::check::conclusion::fix_plan::{JointChanges, plan_fixes};
-use crate::tools::check::conclusion::remedies::{
-    RemedySearch, RepeatedSearch, StoppedSearch, indexes_of, play_trial,
-};
+use crate::tools::check::conclusion::remedies::{RemedySearch, RepeatedSearch};
+use crate::tools::check::conclusion::repeat::{RequirementWatch, TrialSearch, WatchedRequirements};
 use crate::tools::check::conclusion::table::ServiceTable;
 use crate::tools::check::failures::batch::CaseBatch;
-use crate::tools::check::requirements::fault::Kind;
-use crate::tools::check::requirements::requirement::{MonitoredRequirement, Requirement};
-use crate::tools::check::rounds::GoOn;
+use crate::tools::check::requirements::fault::{Kind, Mishap};
+use crate::tools::check::requirements::requirement::MonitoredRequirement;
+
+/// The test of a fix begins with so many of the worst failures that have broken its requirement.
+const SUSPECT_COUNT_MAX: usize = 3;
 
 /// The changes that were tested against a violated requirement.
 #[derive(Clone, Debug, Serialize)]
@@ -40,7 +43,7 @@ pub struct CheckRemedy {
     pub certainty: Option<Certainty>,
     /// The changes that were tested and rejected.
     pub rejected: Vec<String>,
-    /// The changes that were not tested, because no runs were left.
+    /// The changes that were not tested, because they had failed for similar findings.
     pub untried: Vec<String>,
 }
 
@@ -81,6 +84,16 @@ impl Findings {
         let finding = findings.find(|it| broken.promise.is_reported_as(it))?;
         let rejected = tested.map_or(&[][..], |it| &it.rejected);
         finding.remedy_after_trials(advice, rejected).cloned()
+    }
+
+    /// Returns the sets of failures that have done the most harm to the `watched` requirements.
+    fn worst_failures_for(&self, watched: &WatchedRequirements<'_>) -> Vec<&[Mishap]> {
+        let broken = self.promises.iter().filter(|broken| {
+            let mut requirements = watched.requirements.iter();
+            requirements.any(|&(_, it)| *it == broken.promise)
+        });
+        let ways = broken.flat_map(|it| it.ways.iter().take(SUSPECT_COUNT_MAX));
+        ways.map(|way| &way.mishaps[..]).collect()
     }
 
     /// Returns the index of the broken requirement that a finding violates.
@@ -155,19 +168,26 @@ impl RemedySearch for Findings {
         &self,
         scenario: &ParsedScenario,
         _: &[&RemedyChange],
-        watched: &[&Requirement],
-        should_continue: GoOn<'_>,
-    ) -> Result<RepeatedSearch, StoppedSearch> {
+        watched: &WatchedRequirements<'_>,
+        request: &impl ReportRequest,
+    ) -> Result<RepeatedSearch, StoppedCommand> {
         let check = self
             .check
             .begin_with_fix(scenario)
             .or(Err(TrialFailure::Rejected))?;
-        let watched = indexes_of(watched, &check.requirements);
 
-        let batch = CaseBatch::of(BatchIds::default(), ValueMask::default(), check);
-        let findings = play_trial(batch, &watched, should_continue, |_, _| {
-            TrialFailure::Rejected
-        })?;
+        let suspects = self.worst_failures_for(watched);
+        let trial = TrialSearch {
+            watch: RequirementWatch::new(watched, &check.requirements),
+            search: CaseBatch::of(BatchIds::default(), ValueMask::default(), check),
+            is_suspect: &|batch, number| {
+                let faults = batch.case(number).faults.iter();
+                let mut sets = suspects.iter();
+                sets.any(|set| faults.clone().map(|it| &it.mishap).eq(*set))
+            },
+            rejection: |_, _| TrialFailure::Rejected,
+        };
+        let findings = trial.play(request)?;
         Ok(RepeatedSearch {
             verdict: findings.verdict,
             table: findings.table,

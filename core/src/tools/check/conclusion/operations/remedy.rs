@@ -10,19 +10,19 @@ use crate::run::report::verdict::{Certainty, Verdict};
 use crate::run::scenario::{Operation, OperationKind, ParsedScenario};
 use crate::run::simulation::{Budget, RunOptions};
 use crate::swarm::Swarm;
-use crate::tools::advice::remedy::{ReleaseCause, RemedyChange, RemedyNeed, TrialFailure};
+use crate::tools::advice::remedy::{
+    ReleaseCause, RemedyChange, RemedyNeed, StoppedCommand, TrialFailure,
+};
 use crate::tools::batch::BatchInput;
 use crate::tools::check::conclusion::ReportRequest;
 use crate::tools::check::conclusion::counterexample::Counterexample;
 use crate::tools::check::conclusion::fix_plan::{JointChanges, plan_fixes};
-use crate::tools::check::conclusion::remedies::{
-    FindingTrials, RemedySearch, RepeatedSearch, StoppedSearch, indexes_of, play_trial,
-};
+use crate::tools::check::conclusion::remedies::{FindingTrials, RemedySearch, RepeatedSearch};
+use crate::tools::check::conclusion::repeat::{RequirementWatch, TrialSearch, WatchedRequirements};
 use crate::tools::check::operations::batch::SequenceBatch;
 use crate::tools::check::operations::space::SearchSpace;
 use crate::tools::check::operations::tree::Coverage;
-use crate::tools::check::requirements::requirement::{MonitoredRequirement, Requirement};
-use crate::tools::check::rounds::GoOn;
+use crate::tools::check::requirements::requirement::MonitoredRequirement;
 
 /// The changes that were tried against a finding.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -33,7 +33,7 @@ pub struct RemedyTrial {
     pub found: Option<TestedRemedy>,
     /// The changes that were tested and rejected.
     pub rejected: Vec<String>,
-    /// The changes that were not tested, because no runs were left.
+    /// The changes that were not tested, because they had failed for similar findings.
     pub untried: Vec<String>,
 }
 
@@ -192,9 +192,9 @@ impl RemedySearch for SearchedSequences<'_> {
         &self,
         scenario: &ParsedScenario,
         changes: &[&RemedyChange],
-        watched: &[&Requirement],
-        should_continue: GoOn<'_>,
-    ) -> Result<RepeatedSearch, StoppedSearch> {
+        watched: &WatchedRequirements<'_>,
+        request: &impl ReportRequest,
+    ) -> Result<RepeatedSearch, StoppedCommand> {
         let mut space = SearchSpace::new(scenario, &RunOptions::default(), &self.space.search)
             .or(Err(TrialFailure::Rejected))?;
         for change in changes {
@@ -202,10 +202,20 @@ impl RemedySearch for SearchedSequences<'_> {
                 space.afterwards = Some(Operation::update(service));
             }
         }
-        let watched = indexes_of(watched, &space.requirements);
 
-        let batch = SequenceBatch::of(&BatchInput::default(), ValueMask::default(), space);
-        let findings = play_trial(batch, &watched, should_continue, rejection_by_run)?;
+        // The short sequences come first anyway. One of them explains why a single change fails,
+        // but several changes may fail for different ones.
+        let trial = TrialSearch {
+            watch: RequirementWatch::new(watched, &space.requirements),
+            search: SequenceBatch::of(&BatchInput::default(), ValueMask::default(), space),
+            is_suspect: &|_, _| false,
+            rejection: if watched.is_single_change {
+                rejection_by_run
+            } else {
+                |_, _| TrialFailure::Rejected
+            },
+        };
+        let findings = trial.play(request)?;
         Ok(RepeatedSearch {
             verdict: findings.verdict,
             table: None,

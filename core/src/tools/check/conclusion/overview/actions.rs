@@ -2,6 +2,7 @@
 
 use super::impact::{FindingImpact, is_serious};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use crate::base::plural::counted;
 use crate::run::report::document::{FileLocation, ListItem};
 use crate::run::report::finding::{
     Advice, FindingKind, FixPlan, PlannedFix, RatedFinding, trial_lines, untested,
@@ -71,6 +72,7 @@ impl ActionList {
             let item = ListItem::new("Several of these fixes have this in common:");
             writer.list.items.push(item.with(caveats));
         }
+        writer.list.items.extend(writer.untried());
         writer.list.items.extend(writer.afterwards());
         writer.add_smaller_risks();
         writer.list
@@ -393,6 +395,21 @@ impl<'v> ActionWriter<'v> {
             of_service.all(|it| self.plan.rejected_for(&it.id).is_empty())
         });
         item.with(scaling_hints(&untried))
+    }
+
+    /// Names the subjects of the findings against which no change was tried.
+    fn untried(&self) -> Option<ListItem> {
+        let findings = self.plan.untried.iter().filter_map(|id| self.finding(id));
+        let mut seen = FlatSet::new();
+        let names = findings.map(|it| it.subject.name.as_str());
+        let names: Vec<&str> = names.filter(|&it| seen.insert(it)).collect();
+        (!names.is_empty()).then(|| {
+            ListItem::new(format!(
+                "To save time, no fix was tested for {} of {}. Check again after the other changes.",
+                counted(self.plan.untried.len(), "finding"),
+                named(&names)
+            ))
+        })
     }
 
     /// Says how the fixes were tested, and what is left with all of them.

@@ -105,6 +105,12 @@ impl SearchOverview<'_> {
         }
     }
 
+    /// Returns the number of parts that the report has before its advice.
+    pub(crate) fn opening_length(&self) -> usize {
+        let answer = CheckAnswer::new(self.verdict, self.table);
+        self.opening(&answer, &self.broken_expectations()).len()
+    }
+
     /// Returns the IDs of the findings that the opening or the list of what to do spells out.
     pub(crate) fn spelled_ids(&self) -> FlatSet<String> {
         let mut ids = ActionList::new(self.verdict, self.table).spelled_ids;

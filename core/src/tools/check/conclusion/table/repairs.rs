@@ -79,6 +79,8 @@ impl<'f> RepairProbe<'f> {
                 .player
                 .before(check, start, case.seed, case.first_at())
                 .fork();
+            // Only the tasks count here, and requests would take most of the time.
+            check.clients.stop_all(&mut run);
             run.add_steps(case.unrepaired_steps(), None);
             wait_for_recovery(&mut run, &case)
         });
