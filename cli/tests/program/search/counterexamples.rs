@@ -98,7 +98,8 @@ expect: [{always: {from: 1m}, service: erp, pending: 0, tolerate: 30s}]";
         the update of erp is stuck because the scheduler answered "no suitable node (1 node not
           available for new tasks; insufficient resources on 1 node)" for erp.1 at 1m1s.
         erp stays stuck until an operator acts.
-        The new task of erp.1 needs 5GiB of memory. Of the 8GiB of memory on w1, erp.1 holds 5GiB."#]]
+        The new task of erp.1 needs 5GiB of memory. Of the 8GiB of memory on w1, erp.1 holds 5GiB.
+        → Not tested: use the update order stop-first, so that the old task makes room."#]]
     .assert_eq(&counterexample(1, scenario, SEQUENCES));
 }
 

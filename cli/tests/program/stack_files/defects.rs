@@ -99,7 +99,12 @@ fn a_scenario_fails_for_the_mistakes_in_its_specs() {
     for (kind, keys) in mistakes {
         let scenario = deploying(&[&stack_file(&format!("db: {{{keys}}}"))]);
         let project = Project::of(&[("s.yaml", &scenario)]);
-        for command in ["check --faults 0", "check --depth 1 --runs 5"] {
+        for command in [
+            "check --faults 0",
+            "check --depth 1 --runs 5",
+            "maintain",
+            "size",
+        ] {
             let line = format!("{command} --no-remedies s.yaml");
             assert!(fails_for(&project, &line, kind), "{line}: {kind}");
         }
@@ -242,6 +247,44 @@ fn the_fix_that_pins_a_database_also_ends_its_start_first() {
     );
     assert!(
         !report.contains("Cost: during an update, two tasks"),
+        "{report}"
+    );
+}
+
+#[test]
+fn a_maintenance_has_the_same_fixes_and_tests_them_together() {
+    let project = stack(&format!(
+        "db: {{{POSTGRES}, {PASSWORD}, deploy: {{update_config: {{order: start-first}}}}}}"
+    ));
+    let plan = &project.json("maintain s.yml")["verdict"]["fixes"];
+
+    let what = plan["fixes"][0]["change"]["what"].to_string();
+    assert!(
+        what.contains("pin s_db") && what.contains("stop-first"),
+        "{plan}"
+    );
+    let left = plan["together"]["left"].to_string();
+    assert!(
+        !left.contains("write") && !left.contains("empty volume"),
+        "{left}"
+    );
+}
+
+#[test]
+fn a_search_for_expectations_fails_for_an_update_that_never_ends() {
+    let scenario = "cluster: {managers: [{name: m, availability: drain}], workers: 2}
+steps:
+- run: docker service create -d --name web --replicas 2 --replicas-max-per-node 1
+    --update-order start-first nginx
+expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]
+operations: {only: [update]}";
+    let project = Project::of(&[("s.yaml", scenario)]);
+
+    let line = "check s.yaml --depth 1 --only-expected";
+    assert!(fails_for(&project, line, "update-stuck"));
+    let report = project.words(line);
+    assert!(
+        report.contains("Update web in the order stop-first"),
         "{report}"
     );
 }
@@ -456,6 +499,28 @@ proptest! {
         for command in GATES {
             let (report, code) = project.run(&format!("{command} s.yml"));
             prop_assert_eq!(code == Some(1), report.contains('✗'), "{}: {}", command, report);
+        }
+    }
+
+    #[test]
+    fn a_rehearsal_of_a_scenario_fails_for_the_mistakes_that_check_finds(
+        a in service(81),
+        b in service(82),
+    ) {
+        let scenario = deploying(&[&stack_file(&format!("one: {a}, two: {b}"))]);
+        let project = Project::of(&[("s.yaml", &scenario)]);
+        let mut mistakes = failing(&project, "check s.yaml --faults 0 --no-remedies");
+        mistakes.retain(|it| it["review"]["is_mistake"] == true);
+
+        for command in ["maintain s.yaml", "size s.yaml"] {
+            let (report, code) = project.run(command);
+            prop_assert_eq!(code == Some(1), report.contains('✗'), "{}: {}", command, report);
+
+            let findings = failing(&project, command);
+            for mistake in &mistakes {
+                let is_same = |it: &Value| it["kind"] == mistake["kind"] && it["subject"] == mistake["subject"];
+                prop_assert!(findings.iter().any(is_same), "{}: {}", command, mistake["id"]);
+            }
         }
     }
 

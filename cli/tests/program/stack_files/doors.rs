@@ -159,6 +159,7 @@ fn property_test() -> impl Strategy<Value = String> {
         vec![
             "--replicas-max-per-node 2",
             "--update-parallelism 2",
+            "--update-order start-first",
             "--constraint node.hostname!=worker1",
         ],
         0..=2,
@@ -210,6 +211,16 @@ proptest! {
 
         let project = Project::of(&[("s.yaml", &scenario)]);
         prop_assert_eq!(answer(&json!(findings.verdict)), answer_of_program(&project, "s.yaml"));
+    }
+
+    #[test]
+    fn a_report_whose_answer_was_printed_early_equals_the_one_in_a_file(text in stack_file()) {
+        let project = Project::of(&[("s.yml", &text)]);
+        let line = format!("check s.yml --runs {RUN_COUNT} --all --jobs 3 --report report.txt");
+        let (printed, _) = project.run(&line);
+
+        let written = std::fs::read_to_string(project.0.path().join("report.txt"));
+        prop_assert!(printed.starts_with(&written.expect("a report")), "{}", printed);
     }
 
     #[test]

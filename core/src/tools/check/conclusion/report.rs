@@ -69,6 +69,14 @@ pub(crate) fn is_problem(finding: &RatedFinding) -> bool {
     finding.fails && finding.kind != FindingKind::DataLeftBehind
 }
 
+/// Whether a finding fails for an update that an operation has started.
+pub(super) fn is_unfinished_update(finding: &RatedFinding) -> bool {
+    use FindingKind::{RolledBack, UpdatePaused, UpdateStuck};
+
+    let is_of_update = matches!(finding.kind, UpdatePaused | UpdateStuck | RolledBack);
+    is_of_update && finding.fails && !finding.needs_no_failure
+}
+
 /// Returns the list item for the requirements that only rare ties and timings break. None if
 /// `titles` is empty.
 pub(crate) fn rare_item(titles: &[String]) -> Option<ListItem> {
@@ -205,6 +213,8 @@ impl SearchSummary<'_> {
             format!("{untested} of {total} requirements were not tested")
         } else if verdict.is_undecided() && !verdict.is_aborted() {
             "No requirement broke, but not all that was asked for was tested".to_owned()
+        } else if verdict.findings.iter().any(is_unfinished_update) {
+            "No requirement broke, but an update does not finish".to_owned()
         } else {
             "The scenario has problems even without a failure or an operation".to_owned()
         };

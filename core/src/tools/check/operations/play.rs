@@ -14,6 +14,7 @@ use crate::state::chance::{DrawScript, Tape};
 use crate::state::facts::StateDigest;
 use crate::state::message::{check, finding, joined};
 use crate::tools::check::requirements::releases;
+use crate::tools::check::requirements::requirement::Requirement;
 use crate::tools::check::requirements::slow_nodes::SlowNodes;
 use crate::tools::check::requirements::unrelated::PlacementDigests;
 use crate::tools::check::requirements::{coverage, rating};
@@ -460,12 +461,33 @@ impl SearchSpace {
         }
     }
 
+    /// Returns those of the `awaited_updates` that a branch breaks. None if it breaks none, or has
+    /// an injected failure, which may well pause an update.
+    fn unfinished_updates(&self, branch: &SequenceBranch) -> Option<Vec<&Requirement>> {
+        if !branch.faults.is_empty() {
+            return None;
+        }
+        let unfinished: Vec<&Requirement> = self
+            .awaited_updates
+            .iter()
+            .filter(|it| it.cost(0, &branch.run).is_some() && !self.is_waived(it, branch))
+            .map(|it| &it.requirement)
+            .collect();
+        (!unfinished.is_empty()).then_some(unfinished)
+    }
+
     /// Returns the findings of a branch that are new or worse compared with the run without
-    /// operations. None if only the scenario's expectations count.
+    /// operations. If only the scenario's expectations count, these are the unfinished updates.
     pub(crate) fn findings(&self, branch: &SequenceBranch) -> Option<Vec<SwarmFinding>> {
-        let baseline = self.baseline_findings.as_ref()?;
-        let observer = SwarmObserver::of(&branch.run).after_waiting(true);
-        let mut findings = rating::beyond(baseline, observer.findings());
+        let observer = || SwarmObserver::of(&branch.run).after_waiting(true);
+        let mut findings = if let Some(baseline) = &self.baseline_findings {
+            rating::beyond(baseline, observer().findings())
+        } else {
+            let unfinished = self.unfinished_updates(branch)?;
+            let mut findings = observer().findings();
+            findings.retain(|finding| unfinished.iter().any(|it| it.is_about(finding)));
+            findings
+        };
         releases::replace_findings(&mut findings, &self.requirements, &branch.run);
         if let Some(loops) = &self.set_up.restart_loops {
             findings.retain(|finding| !loops.explains(finding));

@@ -78,6 +78,10 @@ pub(crate) struct SearchSpace {
     pub(crate) operations: Vec<Operation>,
     pub(crate) omitted: Vec<OmittedOperation>,
     pub(crate) requirements: Vec<MonitoredRequirement>,
+    /// If only expectations count, the updates that have to finish all the same. Old tasks keep
+    /// serving while one hangs, so a pass would mean nothing. A property test has these among its
+    /// `requirements`.
+    pub(crate) awaited_updates: Vec<MonitoredRequirement>,
     /// Expectations whose period is over before the first operation.
     pub(crate) untested: Vec<MonitoredRequirement>,
     /// Each `grow` or `drain` whose intended result contradicts expectations, with their claims.
@@ -152,6 +156,7 @@ impl SearchSpace {
             spare: start.spare,
             set_up: start.player,
             requirements: start.requirements,
+            awaited_updates: Vec::new(),
             untested: start.untested,
             repeat_count: draws::repeat_count(&start.branch.run),
             baseline_verdict,
@@ -263,12 +268,16 @@ impl SearchSpace {
             }
         }
 
-        if self.search.property_reach.is_some() {
+        if self.search.only_expected {
             added.extend(self.updated_services(start.run.swarm()).map(updates_finish));
         }
 
         added.retain(|monitored| monitored.cost(0, &start.run).is_none());
-        self.requirements.extend(added);
+        if self.search.only_expected && self.search.property_reach.is_none() {
+            self.awaited_updates = added;
+        } else {
+            self.requirements.extend(added);
+        }
     }
 
     /// Requires each service to survive the bad release that an operation gives it.
@@ -484,8 +493,9 @@ impl SearchSpace {
                 matches!(operation.kind, OperationKind::Scale | OperationKind::Grow)
                     && operation.subject == *service
             }),
-            // In a property test, the update that a command starts may be meant to roll back.
-            Requirement::Updated { service } if self.search.property_reach.is_some() => done
+            // If only expectations count, the update that a command starts may be meant to roll
+            // back.
+            Requirement::Updated { service } if self.search.only_expected => done
                 .rfind(|it| it.kind == OperationKind::Run || it.is_update_of(service))
                 .is_some_and(|last| last.kind == OperationKind::Run),
             _ => false,

@@ -12,6 +12,7 @@ use super::remedy::RemedyTrial;
 use crate::base::collections::{BTreeSet, FlatSet, StableSort as _};
 use crate::run::report::certainty::grouped;
 use crate::run::report::json::SCHEMA_VERSION;
+use crate::run::report::verdict::failing::FindingGround;
 use crate::run::report::verdict::{AssumptionKind, Certainty, CertaintyKind, Verdict};
 use crate::run::scenario::{FaultKind, Operation, OperationKind};
 use crate::run::simulation::ToleranceDoubt;
@@ -644,7 +645,15 @@ impl SequenceBatch {
         let baseline = space.baseline_findings.as_deref().unwrap_or_default();
         let reported: Vec<_> = origins.iter().map(|it| &it.reported).collect();
         let rated = rating::rate_findings(baseline, &reported, &violated);
-        verdict.set_findings("sequences", rated.into_iter().chain(space.unmet.clone()));
+        let rated = rated.into_iter().map(|finding| {
+            let mut awaited = space.awaited_updates.iter();
+            if awaited.any(|it| it.requirement.is_violated_by(&finding)) {
+                finding.on_ground(FindingGround::Question)
+            } else {
+                finding
+            }
+        });
+        verdict.set_findings("sequences", rated.chain(space.unmet.clone()));
     }
 
     /// Notes in the verdict what the search has left untested. Marks the verdict as aborted if the

@@ -5,6 +5,7 @@ use crate::run::report::finding::{FindingDetail, FindingKind, FindingSeverity, R
 use crate::run::report::verdict::Verdict;
 use crate::run::report::verdict::ranking::WORST_COUNT;
 use crate::swarm::kept_data::FurtherTask;
+use crate::tools::check::conclusion::report::is_unfinished_update;
 use crate::tools::check::conclusion::table::{ServiceHarm, ServiceTable};
 
 /// What a finding means for the owner, the worst first.
@@ -139,6 +140,11 @@ pub(crate) fn findings_to_fix<'v>(
         {
             findings.push(finding);
         }
+    }
+
+    // If only expectations count, the fix of an update must not get in the way of theirs.
+    if verdict.rule.only_expected && findings.iter().any(|it| it.kind == FindingKind::Expected) {
+        findings.retain(|finding| !is_unfinished_update(finding));
     }
 
     // Nothing helps against a slow worker.
