@@ -8,6 +8,7 @@
 
 mod check_reports;
 mod claims;
+mod property_tests;
 mod whole_commands;
 
 use std::fmt::Write as _;
@@ -471,6 +472,11 @@ fn main() {
             let (factor, [first, second]) = median(|| pair.each_ref().map(|it| it.time(it.size)));
             println!("{name:44}{first:>10}{second:>12}{factor:>9.2}");
         }
+    }
+    if !writes && is_chosen(property_tests::NAME) {
+        let (factor, [first, second]) = median(|| [0, 14].map(property_tests::time));
+        let name = property_tests::NAME;
+        println!("{name:44}{first:>10}{second:>12}{factor:>9.2}");
     }
     for &(name, groups, options) in check_reports::ALL.iter().filter(|it| is_chosen(it.0)) {
         if writes {

@@ -5,6 +5,7 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use cpu_time::ProcessTime;
+use swarmlab_benches::imported_cluster;
 
 /// With this as its first argument, the bench stands in for the program. Each command so gets a process of its own.
 pub(crate) const AS_PROGRAM: &str = "--as-program";
@@ -63,6 +64,39 @@ pub(crate) const PAIRS: &[[WholeCommand; 2]] = &[
         of_large_service("run"),
         of_large_service("explain service:web"),
     ],
+    [
+        of_import("run and a question: 123 nodes", "run", 10, 0),
+        of_import(
+            "run and a question: 123 nodes",
+            "run --vary crash=worker1",
+            10,
+            0,
+        ),
+    ],
+    [
+        of_import("maintain: 15 and 123 nodes", "maintain", 1, 1),
+        of_import("maintain: 15 and 123 nodes", "maintain", 10, 1),
+    ],
+    without_and_with_loop(
+        "lint: 100 services on a network that is full",
+        "lint",
+        100,
+        [
+            |path, count| one_network(path, count, "10.1.0.0/20"),
+            |path, count| one_network(path, count, "10.1.0.0/24"),
+        ],
+        1,
+    ),
+    without_and_with_loop(
+        "restart loop: a rejected task",
+        "run --vary crash=worker1",
+        3,
+        [
+            |path, workers| bind_mount(path, workers, "[/srv]"),
+            |path, workers| bind_mount(path, workers, "[]"),
+        ],
+        0,
+    ),
     without_and_with_loop(
         "restart loop: experiment",
         "run --vary web.update-failure-action=pause,continue",
@@ -126,6 +160,22 @@ const fn of_five_services(command: &'static str, exit_code: i32) -> WholeCommand
         size: 5,
         command,
         write: five_services,
+        exit_code,
+    }
+}
+
+/// A command for the imported cluster with so many groups of workers.
+const fn of_import(
+    name: &'static str,
+    command: &'static str,
+    groups: usize,
+    exit_code: i32,
+) -> WholeCommand {
+    WholeCommand {
+        name,
+        size: groups,
+        command,
+        write: |path, groups| std::fs::write(path, imported_cluster(groups)).expect("a file"),
         exit_code,
     }
 }
@@ -292,6 +342,29 @@ fn five_services(path: &Path, _: usize) {
         "volumes: {db: {}, queue: {}}\nservices:",
         services.into_iter().map(str::to_owned),
     );
+}
+
+fn one_network(path: &Path, count: usize, subnet: &str) {
+    let head =
+        format!("networks: {{net: {{ipam: {{config: [{{subnet: {subnet}}}]}}}}}}\nservices:");
+    let services = (0..count).map(|it| {
+        format!("  s{it}: {{image: 'app{it}:1', networks: [net], deploy: {{replicas: 2}}}}")
+    });
+    write_lines(path, &head, services);
+}
+
+/// Writes three services, one of which mounts a path. The workers have `paths`.
+fn bind_mount(path: &Path, workers: usize, paths: &str) {
+    let scenario = format!(
+        "cluster:
+  managers: [{{availability: drain, paths: [/srv]}}]
+  workers: [{{count: {workers}, paths: {paths}}}]
+steps:
+- run: docker service create -d --name web --replicas 3 -p 80:80 nginx
+- run: docker service create -d --name api --replicas 2 -p 81:80 api
+- run: docker service create -d --name job --mount type=bind,src=/srv,dst=/srv,ro job"
+    );
+    std::fs::write(path, scenario).expect("a file");
 }
 
 fn sleeping_services(path: &Path, count: usize) {
