@@ -26,8 +26,7 @@ const FLAGS: [&str; 5] = [
     "--restart-delay 20s",
 ];
 /// Steps that may end a loop long after it has begun.
-const LATER_STEPS: [&str; 5] = [
-    "",
+const LATER_STEPS: [&str; 4] = [
     "- {at: 4m, run: docker node update --availability active m}",
     "- run: sleep 240; docker node update --availability active m",
     "- {at: 1s, run: docker node update --availability pause w0}\n\
@@ -68,14 +67,14 @@ fn running_count(run: &Simulation) -> usize {
 }
 
 proptest! {
-    #![proptest_config(cases(100))]
+    #![proptest_config(cases(400))]
 
     #[test]
     fn no_task_starts_after_an_experiment_has_stopped_its_loop(
-        suitable in vec(prop::bool::weighted(0.15), 1..7),
+        suitable in vec(prop::bool::weighted(0.2), 1..7),
         need in select(&NEEDS[..]),
         flags in select(&FLAGS[..]),
-        later_step in select(&LATER_STEPS[..]),
+        later_step in prop_oneof![2 => Just(""), 1 => select(&LATER_STEPS[..])],
     ) {
         let text = scenario(&suitable, need, flags, later_step);
         let (scenario, _) = ParsedScenario::parse(&text).expect("a valid scenario");
