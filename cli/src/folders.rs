@@ -4,20 +4,17 @@ use std::fs::{self, DirEntry, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::internal::project::is_stack_candidate;
+pub(crate) use swarmlab_core::internal::project::FOLDER_DEPTH_MAX as DEPTH_MAX;
+use swarmlab_core::internal::project::{FOREIGN_FOLDERS, is_stack_candidate};
 
 use crate::{claims, files};
 
-/// How far below a folder stack files are looked for.
-pub(crate) const DEPTH_MAX: usize = 3;
 /// The most YAML files in all folders of a command.
 const FILE_COUNT_MAX: usize = 1_000;
 /// The size of the largest stack file that a search takes.
 const FILE_BYTES_MAX: usize = 1 << 20;
 /// Up to this size, a file is read to see that it is no stack file.
 const INSPECTED_BYTES_MAX: usize = 64 << 20;
-/// These folders have other people's files.
-const FOREIGN: [&str; 3] = ["node_modules", "target", "vendor"];
 
 /// What a folder and those below it hold.
 #[derive(Default)]
@@ -148,7 +145,7 @@ fn count_yaml_file(folder: &Path, yaml_count: &mut usize) -> io::Result<()> {
 /// Whether an entry is neither hidden nor a folder with other people's files.
 fn is_searched(entry: &DirEntry) -> bool {
     let name = entry.file_name();
-    !name.as_encoded_bytes().starts_with(b".") && !FOREIGN.iter().any(|it| name == *it)
+    !name.as_encoded_bytes().starts_with(b".") && !FOREIGN_FOLDERS.iter().any(|it| name == *it)
 }
 
 fn is_yaml(path: &Path) -> bool {

@@ -293,8 +293,9 @@ pub mod playground_schema {
 
 pub mod project {
     pub use crate::tools::deploy::project::{
-        CheckedInput, ProjectFacts, ProjectFile, ReportSubject, StackProject, StackReview,
-        StoriesView, StorySearch, conclude_reviewed, is_stack_candidate, is_stack_file,
+        CheckedInput, DroppedStack, FOLDER_DEPTH_MAX, FOREIGN_FOLDERS, ProjectFacts, ProjectFile,
+        ReportSubject, StackProject, StackReview, StoriesView, StorySearch, conclude_reviewed,
+        is_stack_candidate, is_stack_file,
     };
 }
 

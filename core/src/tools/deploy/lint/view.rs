@@ -26,8 +26,7 @@ pub struct LintView {
 }
 
 impl LintView {
-    /// Lints a stack. The first file is a stack file. Further stack files override it, and the
-    /// other files are those that it names.
+    /// Lints the stacks among some files. A `name` that is not empty is for the only stack.
     pub fn of(name: &str, files: &[ProjectFile], tests_fixes: bool) -> Result<Self, String> {
         let project = StackProject::of_texts(name, files)?;
         let mut fixed = FixesByFinding::new();

@@ -5,10 +5,10 @@
 //! mistakes that rest on a guess, and `check_review` adds what `lint` knows to a check. `changes`
 //! repeats a command with a remedy, and `stack_edits` writes the remedy as YAML. `plans` plans
 //! several stacks. `conclusion` has [`conclude_reviewed`], which gives a library's search the same
-//! review. For the playground, `page_report` has the report of a check, `page_stories` that of a
-//! search for sequences, and `page_fixes` the fixes of both. `lint_kinds` lists what `lint`
-//! reports. `facts` reads what the owner has stated in `.swarmlab.yaml`, and `ignores` what the
-//! owner accepts there and in comments.
+//! review. For the playground, `page_files` reads what is dropped, `page_report` has the report of
+//! a check, `page_stories` that of a search for sequences, and `page_fixes` the fixes of both.
+//! `lint_kinds` lists what `lint` reports. `facts` reads what the owner has stated in
+//! `.swarmlab.yaml`, and `ignores` what the owner accepts there and in comments.
 
 mod changes;
 mod check_review;
@@ -19,6 +19,7 @@ mod files;
 mod guesses;
 pub(super) mod ignores;
 pub(crate) mod lint_kinds;
+mod page_files;
 mod page_fixes;
 mod page_report;
 mod page_stories;
@@ -31,6 +32,7 @@ pub(super) mod stack_edits;
 pub use conclusion::conclude_reviewed;
 pub use facts::ProjectFacts;
 pub use files::{ProjectFile, is_stack_candidate, is_stack_file};
+pub use page_files::{DroppedStack, FOLDER_DEPTH_MAX, FOREIGN_FOLDERS};
 #[cfg(feature = "schema")]
 pub(crate) use page_fixes::FixesView;
 pub use page_report::CheckedInput;

@@ -5,9 +5,8 @@ use std::cmp::Reverse;
 
 use serde::Serialize;
 
-use super::ProjectFacts;
 use super::page_fixes::FixesView;
-use super::{ProjectFile, StackProject, is_stack_file};
+use super::{ProjectFile, StackProject};
 use crate::base::collections::{BTreeMap, FlatMap, StableSort as _};
 use crate::docker::compose::{self, Purpose};
 use crate::run::cause::CauseChain;
@@ -15,7 +14,6 @@ use crate::run::report::finding::{FindingDetail, RatedFinding};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::RunOptions;
-use crate::shell::{WORKING_DIRECTORY, absolute};
 use crate::state::message::{self, Message, joined};
 use crate::tools::check::conclusion::failures::findings::Findings;
 use crate::tools::check::conclusion::report::Extent;
@@ -93,34 +91,21 @@ impl From<String> for StackMistake {
 }
 
 impl StackProject {
-    /// Returns the project of one stack. See [`CheckedInput::of_stack`] for the order of the files.
+    /// Returns the project of some files. See [`CheckedInput::of_stack`] for the name.
     pub(in crate::tools::deploy) fn of_texts(
         name: &str,
         files: &[ProjectFile],
     ) -> Result<Self, String> {
-        let Some((first, others)) = files.split_first() else {
-            return Err("there is no stack file".to_owned());
-        };
-        let overrides = others
-            .iter()
-            .filter(|(path, text)| !path.contains('/') && is_stack_file(text) == Some(true));
-        let stack_files = std::iter::once(first).chain(overrides).cloned().collect();
-
-        let mut project = Self::new(WORKING_DIRECTORY, &[]);
-        if let Some((path, text)) = others.iter().find(|it| it.0 == ProjectFacts::FILE_NAME) {
-            let facts = ProjectFacts::parse(text).map_err(|why| format!("{path}: {why}"))?;
-            project.set_facts(facts);
+        let mut project = Self::of_dropped(files, files.first())?;
+        match &mut project.stacks[..] {
+            [] => return Err("there is no stack file".to_owned()),
+            [only] if !name.is_empty() => {
+                name.clone_into(&mut only.stack);
+                // The playground does not ask what the stack is called in the real swarm.
+                project.guessed_names.insert(name.to_owned());
+            }
+            _ => {}
         }
-        project.add_stack(Some(name), stack_files);
-        // The playground does not ask what the stack is called in the real swarm.
-        project.guessed_names.insert(name.to_owned());
-
-        let texts: FlatMap<_, _> = files
-            .iter()
-            .map(|(path, text)| (absolute(WORKING_DIRECTORY, path), text))
-            .collect();
-        let read = |path: &str| Ok(texts.get(path).map(|&text| text.clone()));
-        project.read_further(&read, &|path| texts.contains_key(path))?;
         Ok(project)
     }
 
@@ -172,9 +157,8 @@ impl CheckedInput {
         }
     }
 
-    /// Deploys a stack to the cluster that `swarmlab check FILE` generates. The first file is a
-    /// stack file. Further stack files override it. The other files are those that it names, and
-    /// `.swarmlab.yaml`.
+    /// Deploys the stacks among some files to the cluster that `swarmlab check` generates for them.
+    /// A `name` that is not empty is for the only stack, as `--name` is.
     pub fn of_stack(name: &str, files: &[ProjectFile]) -> Result<Self, StackMistake> {
         let mut project = StackProject::of_texts(name, files)?;
         project.allow_made_up_variables();
