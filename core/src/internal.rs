@@ -82,7 +82,7 @@ pub mod compare {
 pub mod console {
     pub use crate::run::console::{
         Ahead, Answer, CallerRequest, Console, ExecSession, Interrupter, LiveTerminal,
-        PublishedPort, beginning, machines_beginning, session_beginning,
+        PublishedPort, WatchedAnswer, beginning, machines_beginning, session_beginning,
     };
 }
 

@@ -38,6 +38,9 @@ pub struct Answer {
     pub path: Option<String>,
     /// The contents to save.
     pub content: Option<String>,
+    /// Whether a copy has given the answer; see `typeWatched`.
+    #[wasm_bindgen(js_name = isFromCopy)]
+    pub is_from_copy: bool,
 }
 
 /// Completions for a part of a line.
@@ -87,6 +90,17 @@ impl Console {
     #[wasm_bindgen(js_name = typeLine)]
     pub fn type_line(&mut self, line: &str) -> Answer {
         to_js_answer(self.console.type_line(line))
+    }
+
+    /// Executes a line of a user who watches the run on a timeline. Before later lines, one that
+    /// changes nothing is answered by a copy, so that they stay.
+    #[wasm_bindgen(js_name = typeWatched)]
+    pub fn type_watched(&mut self, line: &str) -> Answer {
+        let watched = self.console.type_watched(line);
+        Answer {
+            is_from_copy: watched.is_from_copy,
+            ..to_js_answer(watched.answer)
+        }
     }
 
     /// What a newcomer is told after the last line: the JSON of an array of `Message`.
@@ -187,5 +201,6 @@ fn to_js_answer(answer: console::Answer) -> Answer {
         request: request.map(str::to_owned),
         path,
         content,
+        is_from_copy: false,
     }
 }

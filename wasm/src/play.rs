@@ -205,15 +205,37 @@ impl Console {
         u32::try_from(redo_count).unwrap_or(u32::MAX)
     }
 
+    /// Names the state that the changes so far have led to. Each change gives a number that is
+    /// higher than all before, and `undo` and `redo` return to earlier ones.
+    #[wasm_bindgen(getter)]
+    pub fn revision(&self) -> u32 {
+        self.console.revision()
+    }
+
+    /// The times of the typed commands and faults, including those after the current moment.
+    #[wasm_bindgen(getter, js_name = commandTimesNs)]
+    pub fn command_times_ns(&self) -> Vec<u64> {
+        let times = self.console.command_times().into_iter();
+        times.map(SimTime::as_nanos).collect()
+    }
+
+    /// The time of the last thing that was typed, which may be a Ctrl-C. Zero if there is none.
+    #[wasm_bindgen(getter, js_name = lastInputNs)]
+    pub fn last_input_ns(&self) -> u64 {
+        self.console.last_input_at().as_nanos()
+    }
+
     /// The process numbers of running commands.
     pub fn waiting(&self) -> Vec<u32> {
         self.console.simulation().waiting().collect()
     }
 
-    /// The current output of these commands.
+    /// What these commands show beyond their output in `lines`.
     pub fn screens(&self) -> Vec<String> {
         let simulation = self.console.simulation();
         let waiting = simulation.waiting();
-        waiting.map(|process| simulation.screen(process)).collect()
+        waiting
+            .map(|process| simulation.unrecorded_screen(process))
+            .collect()
     }
 }

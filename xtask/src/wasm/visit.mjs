@@ -50,8 +50,9 @@ watch(90n * SECOND_NS);
 // The first button of the page. By the time of the next click, the rest of the core is loaded.
 for (const availability of ["drain", "active"]) {
   const line = `docker node update --availability ${availability} swarm-worker2`;
-  look(6n * SECOND_NS);
-  const { exitCode, text } = read(swarm.typeLine(line));
+  look((availability === "drain" ? 6n : 7n) * SECOND_NS);
+  // A block of the first minute is typed in one way, and a button of free play in the other.
+  const { exitCode, text } = read(availability === "drain" ? swarm.typeLine(line) : swarm.typeWatched(line));
   if (exitCode !== 0) throw new Error(`${line}: ${text}`);
   // The page redraws everything after a command.
   swarm.lookAnew();

@@ -155,6 +155,11 @@ impl<W: World> History<W> {
         &self.inputs[..self.inputs_applied]
     }
 
+    /// Like [`Self::inputs`], including later ones that are known after seeking back.
+    pub(crate) fn known_inputs(&self) -> &[(Moment, W::Input)] {
+        &self.inputs
+    }
+
     /// The records up to the current moment that have not been taken.
     pub fn records(&self) -> &[W::Record] {
         if self.shed.is_none() {

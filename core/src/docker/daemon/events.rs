@@ -125,6 +125,11 @@ pub(in crate::docker) fn api_events(
 }
 
 impl EventWatch {
+    /// Whether only Ctrl-C ends the command.
+    pub(super) const fn is_endless(&self) -> bool {
+        self.until.is_none()
+    }
+
     /// Returns the output since the last call.
     pub(super) fn take_fresh(&mut self) -> String {
         std::mem::take(&mut self.pending_output)

@@ -41,7 +41,7 @@ pub use beginning::{beginning, machines_beginning, session_beginning};
 pub(crate) use commands::table::is_console_program;
 pub use engine::ExecSession;
 pub use live::LiveTerminal;
-pub use play::Ahead;
+pub use play::{Ahead, WatchedAnswer};
 pub use ports::PublishedPort;
 pub use state::Interrupter;
 
@@ -50,7 +50,7 @@ use std::sync::Arc;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::{SimTime, parse_duration};
-use crate::run::scenario::{FIRST_REVISION, HelpUsed, ParsedScenario};
+use crate::run::scenario::{FIRST_REVISION, HelpUsed, Lesson, ParsedScenario};
 use crate::run::simulation::{Budget, Simulation};
 use crate::shell::syntax::ListOperator;
 use crate::shell::{INTERRUPTED, Line};
@@ -177,7 +177,7 @@ impl Console {
         self.state.simulation.fingerprint()
     }
 
-    /// The session up to now as a scenario.
+    /// The session up to now as a scenario. That of a learner does not give its lesson away.
     pub fn saved(&self) -> ParsedScenario {
         let mut scenario = self.state.saved();
         if let Some(lesson) = &mut scenario.lesson {
@@ -185,6 +185,7 @@ impl Console {
             lesson.revision.get_or_insert(FIRST_REVISION);
             if let Some(help) = self.help {
                 lesson.help.get_or_insert_default().add(help);
+                leave_out_answers(lesson);
             }
         }
         scenario
@@ -368,6 +369,13 @@ impl Console {
         };
         Ok(format!("{title}: {step_count} steps{hint}\n"))
     }
+}
+
+/// Removes what tells how a lesson is solved. Learners pass their hand-ins around.
+fn leave_out_answers(lesson: &mut Lesson) {
+    lesson.solution.clear();
+    lesson.also.clear();
+    lesson.hints.clear();
 }
 
 /// Whether the command after an operator is skipped, given the last exit code.

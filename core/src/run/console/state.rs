@@ -161,6 +161,8 @@ pub(crate) struct ConsoleState {
     /// Whether Ctrl-C has stopped something since this was last cleared.
     pub(super) was_interrupted: bool,
     pub(super) live: Option<LiveLine>,
+    /// Whether the running line is one of [`super::Console::type_watched`].
+    pub(super) is_watched: bool,
     pub(super) ending: LineEnding,
 }
 
@@ -186,6 +188,7 @@ impl ConsoleState {
             shells: FlatMap::new(),
             was_interrupted: false,
             live: None,
+            is_watched: false,
             ending: LineEnding::default(),
         })
     }
@@ -513,6 +516,12 @@ impl ConsoleState {
         let Some(halt) = halt else {
             return Some(InterruptCause::CtrlC);
         };
+        if self.is_watched
+            && let Some(until) = wait.follow_until
+        {
+            self.advance(until);
+        }
+
         let is_following = wait.follow_until.is_some();
         let note = self.interruption_note(halt, began, is_following);
         Some(InterruptCause::DoesNotEnd { note })

@@ -32,6 +32,10 @@ pub(super) struct UndoSteps {
     pub(super) has_changed: bool,
     /// The command that is about to run, as `undo` will name it.
     pub(super) command: Option<Arc<str>>,
+    /// See [`Console::revision`].
+    revision: u32,
+    /// How many revisions there have been, including those that were undone.
+    revision_count: u32,
 }
 
 /// The result of a command that may have exceeded the budget.
@@ -61,6 +65,7 @@ enum UndoDirection {
 struct Bookmark {
     /// The command between this state and the next or, for `redo`, the previous one.
     command: Option<Arc<str>>,
+    revision: u32,
     position: HistoryPosition,
     /// A simulation that has passed the position. None for that of the console.
     simulation: Option<Arc<Simulation>>,
@@ -93,6 +98,12 @@ impl Console {
     /// The numbers of possible undo and redo steps.
     pub fn undo_counts(&self) -> (usize, usize) {
         (self.steps.undo.len(), self.steps.redo.len())
+    }
+
+    /// Names the state that the changes so far have led to. Each change gives a number that is
+    /// higher than all before, and `undo` and `redo` return to earlier ones.
+    pub const fn revision(&self) -> u32 {
+        self.steps.revision
     }
 
     /// Runs a command, which becomes an undo step if it changes something. One that exceeds the
@@ -213,6 +224,7 @@ impl Console {
         self.steps.has_changed = false;
         self.steps.open = Some(Bookmark {
             command: self.steps.command.take(),
+            revision: self.steps.revision,
             position: simulation.position(),
             // The next input discards the later ones.
             simulation: simulation
@@ -241,6 +253,8 @@ impl Console {
             }
             self.steps.undo.push(before);
             self.steps.redo.clear();
+            self.steps.revision_count += 1;
+            self.steps.revision = self.steps.revision_count;
         }
     }
 
@@ -266,5 +280,6 @@ impl Console {
         state.brought = bookmark.brought;
         state.shells = bookmark.shells;
         self.inside = bookmark.inside;
+        self.steps.revision = bookmark.revision;
     }
 }

@@ -414,6 +414,11 @@ impl Simulation {
             })
     }
 
+    /// All inputs, including later ones that are known after seeking back.
+    pub(crate) fn known_inputs(&self) -> &[(Moment, Input)] {
+        self.history.known_inputs()
+    }
+
     /// The current point of the run.
     pub(crate) fn position(&self) -> HistoryPosition {
         self.history.position()
@@ -627,6 +632,12 @@ impl Simulation {
     /// The current output of a running command; empty if it has ended.
     pub fn screen(&self, process: u32) -> String {
         self.history.world().screen(process)
+    }
+
+    /// The end of [`Self::screen`] that is not in the records yet.
+    pub fn unrecorded_screen(&self, process: u32) -> String {
+        let recorded_bytes = self.history.world().recorded_bytes(process);
+        self.screen(process).split_off(recorded_bytes)
     }
 
     /// Sends Ctrl-C to a command: it ends, but what it requested continues. No effect if it has

@@ -152,6 +152,7 @@ impl Wait {
     pub(crate) fn follows_output(&self) -> bool {
         match &self.0 {
             WaitKind::Logs(_) => true,
+            WaitKind::Events(watch) => watch.is_endless(),
             WaitKind::Attached(attached) => attached.is_endless,
             WaitKind::Pause(pause) => pause.in_background,
             _ => false,

@@ -9,6 +9,7 @@ mod slips;
 mod spelling;
 mod system_files;
 mod undo;
+mod watched;
 
 use std::fmt::Write as _;
 

@@ -248,6 +248,12 @@ impl Stage {
         }
     }
 
+    /// How many bytes of a running command's standard output are in the trace.
+    pub(in crate::run::simulation) fn recorded_bytes(&self, process: u32) -> usize {
+        let terminal = self.terminals.get(&process);
+        terminal.map_or(0, |terminal| terminal.recorded_bytes)
+    }
+
     /// Ends a command whose result was already known.
     fn end_with_deferred_result(&mut self, process: u32, deferred: DeferredResult) {
         self.terminals.remove(&process);
