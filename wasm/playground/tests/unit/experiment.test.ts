@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { describe, expect, test } from "vitest";
 import { Experiment, setVariantNumber, variantNumbers } from "../../../pkg/swarmlab_wasm_bg.js";
-import type { ExperimentBoard, VariantNumber } from "../../src/core";
+import type { ExperimentBoard, ExperimentPlayback, VariantNumber } from "../../src/core";
 import "../e2e/core";
 
 function play(yaml: string, runs: number) {
@@ -20,6 +20,17 @@ const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
 
 /** The page has the rounded times and counts of a report, and JSON the exact ones. */
 const withoutNumbers = (text = "") => text.replace(/(About )?\d[\d.hms]*(?<!\.)( to \d[\d.hms]*(?<!\.))?/g, "N");
+
+test("a stop counts the tasks that serve at its own moment", () => {
+  const start = readFileSync(new URL("playground.yaml", folder), "utf8").replace(/^expect:[^]*/m, "");
+  const steps = "  - {at: 14.6s, drain: swarm-worker2}\n  - {at: 16.6s, crash: swarm-worker1}\n";
+  const variants = "variants: [{name: a}, {name: b, set: [add-worker=swarm-worker1]}]\n";
+  const { experiment } = play(start + steps + variants, 2);
+
+  const { stops } = JSON.parse(experiment.playback(undefined) ?? "") as ExperimentPlayback;
+  const crash = stops.find(({ at_ns }) => at_ns === 16.6e9);
+  expect(crash?.events.map(({ message }) => message.text)).toContain("only 1 of the 4 tasks of web-alb serves");
+});
 
 describe.each(files.map((path) => [basename(path), readFileSync(new URL(path, folder), "utf8")]))(
   "%s",

@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use super::CommentText;
 use crate::base::collections::{FlatMap, StableSort as _};
+use crate::base::ids::ServiceId;
 use crate::base::time::{SECOND, SimTime};
 use crate::base::units::Duration;
 use crate::run::availability::uptime::{ServiceUptime, UptimePoint};
@@ -63,6 +64,8 @@ pub(super) struct Beat {
     pub(super) event: Option<Message>,
     pub(super) scene: Option<StopScene>,
     pub(super) comment: Option<CommentText>,
+    /// The service whose serving tasks the event counts.
+    counted_service: Option<ServiceId>,
 }
 
 impl Beat {
@@ -73,6 +76,7 @@ impl Beat {
             event: Some(event),
             scene: None,
             comment: None,
+            counted_service: None,
         }
     }
 
@@ -83,6 +87,7 @@ impl Beat {
             event: None,
             scene: None,
             comment: Some(comment),
+            counted_service: None,
         }
     }
 
@@ -245,6 +250,20 @@ impl PlayedRun {
         actions.any(|action| (from..=until).contains(&action.at))
     }
 
+    /// Returns a beat as a stop at a later time tells it. A count has to be that of the picture.
+    pub(super) fn told_at(&self, beat: &Beat, at: SimTime) -> Beat {
+        let mut told = beat.clone();
+        let mut uptimes = self.uptimes.iter();
+        if let Some(uptime) = uptimes.find(|it| Some(it.id) == beat.counted_service)
+            && let Some(point) = uptime.series.iter().rfind(|it| it.at_ns <= at)
+        {
+            let is_short = point.is_under_replicated() && point.available > 0;
+            told.event = is_short
+                .then(|| message::lacks_tasks(&uptime.service, point.available, point.target()));
+        }
+        told
+    }
+
     /// Adds when a service first lacks tasks without being down, and when it has all for good.
     fn add_shortage(&mut self, uptime: &ServiceUptime) {
         let service = &uptime.service;
@@ -257,8 +276,10 @@ impl PlayedRun {
             && first.available > 0
         {
             let event = message::lacks_tasks(service, first.available, first.target());
-            self.beats
-                .push(Beat::with_event(BeatKind::Detail, first.at_ns, event));
+            self.beats.push(Beat {
+                counted_service: Some(uptime.id),
+                ..Beat::with_event(BeatKind::Detail, first.at_ns, event)
+            });
         }
 
         if let [lack, whole, ..] = &series[last_lack..]

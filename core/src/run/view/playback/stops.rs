@@ -62,9 +62,18 @@ pub(super) fn choose(runs: &[PlayedRun]) -> Vec<PlaybackStop> {
     groups.order_by_key(|group| group.at);
 
     let mut stops: Vec<PlaybackStop> = Vec::new();
-    for mut group in groups {
-        group.beats.order_by_key(|it| it.beat.kind);
-        let stop = group.to_stop(&rules, &stops);
+    for group in groups {
+        let mut told = Vec::new();
+        for &variant_beat in &group.beats {
+            told.push(VariantBeat {
+                beat: runs[variant_beat.variant].told_at(&variant_beat.beat, group.at),
+                ..*variant_beat
+            });
+        }
+        told.order_by_key(|it| it.beat.kind);
+
+        let beats = told.iter().collect();
+        let stop = BeatGroup { beats, ..group }.to_stop(&rules, &stops);
         if !stop.events.is_empty() || !stop.comments.is_empty() {
             stops.push(stop);
         }
@@ -75,9 +84,17 @@ pub(super) fn choose(runs: &[PlayedRun]) -> Vec<PlaybackStop> {
 /// The essential beats are the notes, the actions, each variant's first harm, and the parting.
 fn all_beats(runs: &[PlayedRun], rules: &[StatedRule]) -> Vec<VariantBeat> {
     let parting = parting(runs);
+    let has_events = runs.iter().any(|run| run.has_events);
 
     let mut beats = Vec::new();
     for (variant, run) in runs.iter().enumerate() {
+        // Beside runs in which something happens, the rules of an undisturbed one are only about
+        // its set-up. A stop for them would open the playback on empty nodes.
+        let rules = if has_events && !run.has_events {
+            &[]
+        } else {
+            rules
+        };
         let first_harm = run.beats.iter().position(|it| it.kind.is_harm());
         let with_rules = run.beats.iter().cloned().chain(run.rule_beats(rules));
         for (index, beat) in with_rules.enumerate() {
