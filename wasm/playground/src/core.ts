@@ -1170,6 +1170,9 @@ export interface MessageArgs {
   /** What starts a node that has lost power.
    * @example {line} starts that node again */
   "cluster.start_node": { line: string };
+  /** What is left to do about a node whose machine has left the swarm.
+   * @example its machine has left the swarm, so {line} removes the entry, and `docker swarm join` there adds a new node */
+  "cluster.forget_node": { line: string };
   /** What lets a frozen engine go on.
    * @example {line} lets its engine continue */
   "cluster.thaw_node": { line: string };

@@ -6,7 +6,7 @@
 
 use serde::Serialize;
 
-use super::swarm::hostname;
+use super::swarm::{has_left, hostname};
 use crate::base::collections::FlatMap;
 use crate::base::ids::NodeId;
 use crate::node::agent::HiddenCause;
@@ -78,7 +78,7 @@ pub fn of(simulation: &Simulation) -> Vec<Notice> {
     let worker_notices = store
         .nodes()
         .filter(|node| node.role == NodeRole::Worker)
-        .filter_map(|node| worker_notice(swarm, node));
+        .filter_map(|node| worker_notice(simulation, node));
     notices.extend(worker_notices.take(NODE_COUNT_MAX));
     notices
 }
@@ -189,15 +189,27 @@ fn recovery_advice(swarm: &Swarm, id: NodeId) -> Message {
     }
 }
 
+/// Returns advice for a worker that does not answer. Nothing brings back one that has left.
+fn worker_advice(simulation: &Simulation, node: &Node) -> Message {
+    let swarm = simulation.swarm();
+    if !has_left(simulation, node) {
+        return recovery_advice(swarm, node.id);
+    }
+
+    let reference = stalls::node_reference(swarm, node);
+    cluster::forget_node(CommandLine::with("docker node rm --force", &reference))
+}
+
 /// Returns a notice if a worker is down, drained or paused, or has stopped while the managers still
 /// list it as ready.
-fn worker_notice(swarm: &Swarm, node: &Node) -> Option<Notice> {
+fn worker_notice(simulation: &Simulation, node: &Node) -> Option<Notice> {
+    let swarm = simulation.swarm();
     let is_silent = !swarm.is_up(node.id) || swarm.is_frozen(node.id);
     match node.status.state {
-        NodeState::Down => Some(down_notice(swarm, node)),
+        NodeState::Down => Some(down_notice(simulation, node)),
         NodeState::Ready if is_silent => {
             let message = cluster::node_silent(node.hostname());
-            Some(Notice::new(message, Some(recovery_advice(swarm, node.id))))
+            Some(Notice::new(message, Some(worker_advice(simulation, node))))
         }
         _ => Some(Notice {
             // An operator has asked for the drain or the pause, but not for a stopped engine.
@@ -208,12 +220,13 @@ fn worker_notice(swarm: &Swarm, node: &Node) -> Option<Notice> {
 }
 
 /// Returns the notice about a node that the managers have marked as down.
-fn down_notice(swarm: &Swarm, node: &Node) -> Notice {
+fn down_notice(simulation: &Simulation, node: &Node) -> Notice {
+    let swarm = simulation.swarm();
     // The tasks of a node that is down keep the last state that it has reported.
     let mut tasks = swarm.kernel.store.tasks_of_node(node.id);
     let had_tasks = tasks.any(|it| it.status.state <= TaskState::Running);
 
-    let recover = recovery_advice(swarm, node.id);
+    let recover = worker_advice(simulation, node);
     if had_tasks {
         let remedy = cluster::tasks_stay_away(recover);
         Notice::new(cluster::node_down(node.hostname()), Some(remedy))

@@ -319,7 +319,7 @@ pub(super) fn node_view_inputs(simulation: &Simulation) -> Vec<NodeViewInputs> {
 
 /// Whether the machine of a node has left the swarm: no engine runs as that node, and the machine
 /// now is another node, or none.
-fn has_left(simulation: &Simulation, node: &Node) -> bool {
+pub(super) fn has_left(simulation: &Simulation, node: &Node) -> bool {
     !simulation.swarm().is_up(node.id) && simulation.node_of(node.hostname()) != Some(node.id)
 }
 
