@@ -147,6 +147,7 @@ export const en = {
   consoleHint: "docker service ls, docker node ls, help",
   consoleInput: "A line for the console",
   typeAt: "Run on",
+  works: "Your works",
   loadHere: "Browsers can't read files by path. Drop the file on the page, or use “Open files” under File.",
   completions: "Completions",
   leaveLine: "Back to the prompt; the deployment goes on.",

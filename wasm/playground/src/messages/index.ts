@@ -49,14 +49,19 @@ function remember(language: Language) {
 export const language = choose();
 
 async function loadKorean() {
-  const [{ ko }, { say, note }] = await Promise.all([import("./ko"), import("./words.ko")]);
-  return { texts: ko, say, note };
+  const [{ ko }, { ko: words, say, note }] = await Promise.all([import("./ko"), import("./words.ko")]);
+  return { texts: ko, words, say, note };
 }
 
 /** Korean is fetched only where it is shown. */
 const korean = language === "ko" ? await loadKorean() : null;
 
 export const t: Messages = korean ? korean.texts : en;
+
+/** Fetches the texts of the core that the first picture does not need. */
+export async function completeWords() {
+  if (korean) Object.assign(korean.words, (await import("./later.ko")).ko);
+}
 
 /** Translates a message of the core. */
 const say = korean ? korean.say : (message: Message) => message.text;

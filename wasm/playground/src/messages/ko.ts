@@ -228,6 +228,7 @@ export const ko: Messages = {
   consoleHint: "docker service ls, docker node ls, help",
   consoleInput: "콘솔에 입력할 줄",
   typeAt: "실행 노드",
+  works: "내 작업",
   loadHere: "브라우저는 경로로 파일을 읽을 수 없습니다. 파일을 페이지에 끌어 놓거나 시나리오의 ‘파일 열기’를 쓰세요.",
   completions: "자동 완성 후보",
   leaveLine: "명령에서 빠져나옵니다. 시작된 작업은 계속됩니다.",

@@ -1,5 +1,8 @@
 /** The texts around a Markdown page, and of the browser pane. */
-import { language, t } from "../messages";
+import { completeWords, language, t } from "../messages";
+
+// A page shows what the core says about its blocks.
+await completeWords();
 
 const en = {
   page: "Page",

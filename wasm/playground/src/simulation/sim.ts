@@ -1,4 +1,5 @@
 /** The page's side of the worker: every question is a promise. */
+import { completeWords } from "../messages";
 import type { Ahead, Method, Questions, Reply } from "./protocol";
 import { compileRest, takeWorker } from "./start";
 
@@ -47,7 +48,8 @@ export class Sim {
     await painted;
 
     try {
-      this.#worker.postMessage({ rest: await compileRest() });
+      const [rest] = await Promise.all([compileRest(), completeWords()]);
+      this.#worker.postMessage({ rest });
     } catch {
       // The worker fetches it itself when it needs it.
     }

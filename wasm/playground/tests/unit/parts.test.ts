@@ -19,6 +19,7 @@ import { notes } from "../../src/messages/notes.ko";
 import { variants } from "../../src/messages/variants.ko";
 import { ko as explanation } from "../../src/messages/explanation";
 import { ko as explanationWords } from "../../src/messages/explanation.ko";
+import { ko as laterWords } from "../../src/messages/later.ko";
 import { josa, ko as firstWords } from "../../src/messages/words.ko";
 import { deployLine, isScenario, isStack } from "../../src/works/files";
 import { merge, read as readProgress } from "../../src/lessons/progress";
@@ -216,7 +217,7 @@ describe("the Korean texts", () => {
 });
 
 test("what the core tells has Korean words", () => {
-  const words = { ...firstWords, ...explanationWords };
+  const words = { ...firstWords, ...laterWords, ...explanationWords };
   const source = readFileSync(new URL("../../src/core.ts", import.meta.url), "utf8");
   const part = { code: "event.created", args: {}, text: "created" };
   const values: Record<string, unknown> = { number: 3, Message: part, "Message[]": [part], "string[]": ["a"] };
