@@ -1,5 +1,6 @@
 <script lang="ts">
   /** A form that shows its command while it is filled in, and then types it. */
+  import { untrack } from "svelte";
   import { perform } from "./actions";
   import Prose from "../widgets/Prose.svelte";
   import type { Player } from "../simulation/player.svelte";
@@ -15,12 +16,38 @@
   }
   let { player, form, edit, onclose }: Props = $props();
 
+  /** A copy of the swarm is asked when the form has not changed for so long. */
+  const PAUSE_MS = 200;
+
   let entered = $state<Record<string, string>>({});
-  let { title, fields, line, about } = $derived(form(entered));
+  let { title, fields, line, about, at, forecast } = $derived(form(entered));
   let error = $derived(Object.values(fields).find((field) => field.error)?.error);
 
   let dialog: HTMLDialogElement | undefined = $state();
   $effect(() => dialog?.showModal());
+
+  // The picture shows the moment that is entered.
+  $effect(() => {
+    const wanted = at;
+    if (wanted !== undefined) untrack(() => player.clock.seek(wanted));
+  });
+
+  let outlook = $state("");
+  $effect(() => {
+    outlook = "";
+    if (!forecast || error) return;
+
+    const asked = forecast;
+    let isCurrent = true;
+    const timer = setTimeout(async () => {
+      const output = await player.sim.ask("peek", asked.line, Math.max(player.now, player.clock.queuedUntil));
+      if (isCurrent) outlook = asked.tell(output);
+    }, PAUSE_MS);
+    return () => {
+      isCurrent = false;
+      clearTimeout(timer);
+    };
+  });
 
   function editInConsole() {
     dialog?.close();
@@ -61,6 +88,7 @@
         </p>
       {/each}
     </div>
+    {#if outlook}<p role="status">{outlook}</p>{/if}
     {#if about}<p class="muted"><Prose text={about} /></p>{/if}
     <div class="buttons">
       <button class="primary" disabled={!!error}>{texts.run}</button>

@@ -87,12 +87,12 @@ export function entrance(service: ServiceView, view: View | null, tasks: Task[],
 export const at = (line: string, manager: string | null, here: string) =>
   line.startsWith("docker") && manager !== null && manager !== here ? `@${manager} ${line}` : line;
 
-/** Types the commands of an action, up to the first that fails. */
-export function perform(player: Player, lines: string) {
+/** Types the commands of an action one after the other, up to the first that fails. */
+export function perform(player: Player, lines: string, beginsAt?: number) {
   const [line = "", ...laterLines] = lines.split("\n");
-  void player.type(at(line, player.manager, player.machine)).then((answer) => {
+  void player.type(at(line, player.manager, player.machine), beginsAt).then((answer) => {
     // The console stays folded to leave room for the picture, unless docker refuses the command.
     if (answer?.hasFailed && answer.to - answer.from < REFUSAL_NS) frame.openConsole();
-    if (laterLines.length > 0 && answer?.exitCode === 0) perform(player, laterLines.join("\n"));
+    if (laterLines.length > 0 && answer?.exitCode === 0) perform(player, laterLines.join("\n"), answer.to);
   });
 }

@@ -1,5 +1,5 @@
 /** The forms of the picture. Each turns what was entered so far into its fields and its command. */
-import { operand, scale } from "./actions";
+import { leading, operand, scale } from "./actions";
 import type { NodeView, ServiceView, View } from "../core";
 import { addNode, forceUpdate, machineNames, nextName, quoted } from "./commands";
 import { placementWords } from "../sheet/services/placement";
@@ -23,6 +23,10 @@ export type Form = (entered: Partial<Record<string, string>>) => {
   fields: Record<string, Field>;
   line: string;
   about?: string;
+  /** The moment at which the line is typed, if that is not the present one. */
+  at?: number;
+  /** A line for a copy of the swarm, and what its output says about the command. */
+  forecast?: { line: string; tell: (output: string) => string } | undefined;
 };
 
 const REPLICAS = { min: 0, max: 1000 };
@@ -78,25 +82,36 @@ export function zoneForm(view: View): Form {
 
     return {
       title: texts.addZone,
-      fields: { zone: { label: texts.name, value: zone }, member: { label: texts.firstNode, value: member, options } },
+      fields: {
+        zone: { label: texts.name, value: zone, error: zone.trim() ? "" : texts.zoneRule },
+        member: { label: texts.firstNode, value: member, options },
+      },
       line,
       about: texts.aboutZone,
     };
   };
 }
 
-/** Lets something happen to a node at the present moment, which `when` names. */
-export function eventForm(view: View, when: string): Form {
-  const nodes = view.nodes.filter((node) => !node.has_left);
+/** Lets something happen to a node. It offers what the swarm allows at the moment that is entered. */
+export function eventForm(run: { view: View | null; now: number }): Form {
+  // The next tenth of a second comes after what the picture shows.
+  const present = String(Math.ceil(run.now / 1e8) / 10);
 
-  return ({ name = nodes.at(-1)?.name ?? "", what }) => {
+  return ({ seconds = present, name: chosenName, what }) => {
+    const { view } = run;
+    const nodes = view?.nodes.filter((node) => !node.has_left) ?? [];
+    const name = chosenName ?? nodes.at(-1)?.name ?? "";
+    const isTime = /^\d{1,5}(\.\d{1,3})?$/.test(seconds);
+
     const node = nodes.find((candidate) => candidate.name === name);
-    const actions = node ? nodeActions(node, view, true) : [];
+    const actions = node && view ? nodeActions(node, view, true) : [];
     const action = actions.find(({ label }) => label === what) ?? actions[0];
 
     return {
-      title: texts.eventAt(when),
+      title: texts.newEvent,
+      ...(isTime && { at: Math.round(Number(seconds) * 1e9) }),
       fields: {
+        seconds: { label: texts.seconds, value: seconds, error: isTime ? "" : texts.timeRule },
         name: { label: texts.node, value: name, options: asOptions(nodes.map((candidate) => candidate.name)) },
         what: { label: texts.event, value: action?.label ?? "", options: asOptions(actions.map(({ label }) => label)) },
       },
@@ -131,11 +146,31 @@ function placeOptions(view: View): Record<string, string> {
 const spreadOptions = (view: View) =>
   Object.fromEntries([...labelsOf(view).keys()].map((key) => [`spread=node.labels.${key}`, texts.spreadOver(key)]));
 
-/** Returns a warning if a placement preference names a label that some active nodes lack. */
-function unlabelledWarning(view: View, spread: string): string {
-  const label = /^spread=node\.labels\.(.+)/.exec(spread)?.[1];
-  if (label === undefined) return "";
+/** Asks where the scheduler would put the tasks of a new service, and counts them by the values of a label. */
+function spreadForecast(view: View, label: string, name: string, operands: string) {
+  const at = `@${leading(view)?.name}`;
+  const create = `${at} docker service create --detach ${operands} >/dev/null`;
+  const list = `${at} docker service ps --filter desired-state=running --format '{{.Node}}' ${quoted(name)}`;
 
+  function tell(output: string): string {
+    const counts = new Map<string, number>();
+    for (const hostname of output.split("\n")) {
+      const node = view.nodes.find((candidate) => candidate.name === hostname && !candidate.has_left);
+      if (!node) continue;
+
+      const group = label in node.labels ? `${label}=${node.labels[label]}` : texts.unlabelled;
+      counts.set(group, (counts.get(group) ?? 0) + 1);
+    }
+
+    const shares = [...counts].sort(([a], [b]) => a.localeCompare(b));
+    return shares.length > 0 ? texts.shares(shares.map(([group, count]) => texts.share(count, group))) : "";
+  }
+
+  return { line: `${create}; sleep 1; ${list}`, tell };
+}
+
+/** Returns a warning if some active nodes lack the label of a placement preference. */
+function unlabelledWarning(view: View, label: string): string {
   const activeNodes = view.nodes.filter((node) => !node.has_left && node.availability === "active");
   const unlabelled = activeNodes.find((node) => !(label in node.labels));
   return unlabelled ? texts.aboutUnlabelled(label, unlabelled.name) : "";
@@ -154,6 +189,9 @@ export function serviceForm(view: View): Form {
     if (spread) flags.push(spread === "single" ? "--replicas-max-per-node 1" : `--placement-pref ${quoted(spread)}`);
     if (port) flags.push(`--publish ${port}:${target}`);
 
+    const operands = `${flags.join(" ")} ${quoted(image.trim())}`;
+    const label = /^spread=node\.labels\.(.+)/.exec(spread)?.[1];
+
     return {
       title: texts.create,
       fields: {
@@ -165,8 +203,8 @@ export function serviceForm(view: View): Form {
         port: { label: texts.port, value: port, range: PORTS, isOptional: true },
         ...(port && { target: { label: texts.targetPort, value: target, range: PORTS } }),
       },
-      line: `docker service create ${flags.join(" ")} ${quoted(image.trim())}`,
-      about: unlabelledWarning(view, spread),
+      line: `docker service create ${operands}`,
+      ...(label && { about: unlabelledWarning(view, label), forecast: spreadForecast(view, label, name, operands) }),
     };
   };
 }

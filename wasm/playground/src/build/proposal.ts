@@ -89,7 +89,8 @@ function untried(view: View, lines: Line[], tasks: Task[]): Action | null {
   if (workers.length > 1) {
     // A worker that has just come gets no tasks by itself.
     const hasIdleWorker = lastTyped(/token:worker|--availability.active/) > lastTyped(/service (create|scale|update)/);
-    if (service && hasIdleWorker) return { label: texts.spread(service.name), line: forceUpdate(service) };
+    if (service && (service.replicas ?? 0) > 1 && hasIdleWorker)
+      return { label: texts.spread(service.name), line: forceUpdate(service) };
 
     const hasDrained = lastTyped(/--availability.drain/) >= 0;
     const worker = workers.findLast(({ id }) => tasks.some((task) => task.node === id && !isOver(task)));

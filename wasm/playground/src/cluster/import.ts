@@ -39,8 +39,10 @@ export async function importCluster(player: Player, files: Named[], open: Open, 
     return show({ about: "import", text: texts.notImported, details: view.errors, choices: [], isNews: false });
   }
 
-  last = { files: importedFiles, yaml: view.yaml };
-  if (!(await open(view.yaml))) {
+  // A redacted value can still look like a password, of which a link would then warn.
+  const yaml = redact ? (await player.sim.ask("withPlaceholders", view.yaml, {})).yaml : view.yaml;
+  last = { files: importedFiles, yaml };
+  if (!(await open(yaml))) {
     return show({ about: "import", text: texts.hasMistakes, details: view.warnings, choices: [], isNews: false });
   }
 

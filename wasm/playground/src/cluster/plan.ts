@@ -11,7 +11,7 @@ import { texts } from "./texts";
 type Prefill = (line: string, select: string) => void;
 
 /** When the files have been written and the last line has returned. */
-const moment = (player: Player) => Math.max(player.now, player.terminal.log.at(-1)?.to ?? 0);
+const moment = (player: Player) => Math.max(player.now, player.terminal.end);
 const names = (files: Named[]) => files.map((file) => file.name);
 
 /** The stack that the files are a new version of, if one runs. */

@@ -11,7 +11,7 @@
   import { texts } from "./texts";
   import { t, words as worded } from "../messages";
   import { painted } from "../simulation/sim";
-  import { cleared, entries, hasFailed, host, transcript, type Entry } from "./transcript";
+  import { brief, cleared, entries, hasFailed, host, transcript, type Entry } from "./transcript";
   import Prose from "../widgets/Prose.svelte";
 
   interface Props {
@@ -133,6 +133,16 @@
     if (entry) void player.type(`interrupt ${entry.prompt.replace(/\$$/, "")}`, player.now);
   }
 
+  /** Ctrl-C discards a half-typed line, or else ends the command that runs. */
+  function pressControlC() {
+    if (line === "") {
+      interrupt(shown.findLast((entry) => entry.prompt === prompt && screens.has(entry.terminal ?? -1)));
+    } else {
+      line = "";
+      input?.edited();
+    }
+  }
+
   function onpaste(event: ClipboardEvent) {
     const text = event.clipboardData?.getData("text/plain");
     // Pasted files are handled by the page.
@@ -165,7 +175,7 @@
     } else if (key === "Tab" && isForLine && line.trim()) {
       withInput((input) => void input.complete());
     } else if (code === "KeyC" && ctrlKey && !hasSelection) {
-      interrupt(shown.findLast((entry) => entry.prompt === prompt && screens.has(entry.terminal ?? -1)));
+      pressControlC();
     } else {
       const isHandled = input?.press(event);
       if (!isHandled) return;
@@ -218,10 +228,11 @@
       <button class="mono" onclick={() => player.type(`ssh ${otherManager}`)}>ssh {otherManager}</button>
     </p>
   {/if}
+  {#if player.terminal.isFromCopy}<p class="tip" role="note">{texts.isFromCopy}</p>{/if}
   {#if input?.note}<p class="tip" role="status"><Prose text={input.note} /></p>{/if}
   {#if player.terminal.dropped.length > 0}
     <p class="dropped" role="status">
-      {t.dropped(player.terminal.dropped.length)} <span class="mono">{player.terminal.dropped[0]}</span>
+      {t.dropped(player.terminal.dropped.length)} <span class="mono">{brief(player.terminal.dropped[0] ?? "")}</span>
       <button class="outlined" onclick={() => void player.type("undo")}>{t.undo}</button>
     </p>
   {/if}

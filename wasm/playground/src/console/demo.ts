@@ -22,12 +22,14 @@ export function isDemoInTheWay({ view, yaml, isLesson, requests }: Player, line:
 export const dismissClient = (player: Player) =>
   player.inTurn(async () => {
     const { isPlaying } = player;
-    const { log, said, typed } = player.terminal;
-    const at = Math.max(player.now, player.clock.queuedUntil);
+    const { log, typed } = player.terminal;
+    const { queuedUntil, returnsAt } = player.clock;
+    const at = Math.max(player.now, queuedUntil);
 
     player.isPlaying = false;
     if (await player.load(player.yaml.replace(CLIENT, ""), at)) await player.terminal.repeat(log);
 
-    Object.assign(player.terminal, { said, typed });
+    player.terminal.typed = typed;
+    Object.assign(player.clock, { queuedUntil, returnsAt });
     player.isPlaying = isPlaying;
   });

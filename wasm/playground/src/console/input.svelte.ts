@@ -62,8 +62,8 @@ export class Input {
       .finally(() => (this.#player.clock.typing -= 1));
   }
 
-  #run(lines: string[], isPasted: boolean) {
-    return run(this.#player, lines, isPasted, { edit: this.#field.onedit, note: (text) => (this.note = text) });
+  #run(lines: string[]) {
+    return run(this.#player, lines, { edit: this.#field.onedit, note: (text) => (this.note = text) });
   }
 
   close() {
@@ -97,25 +97,25 @@ export class Input {
       if (goesOn && this.#enterCount > 0) this.#unfinished = `${text}\n`;
       else if (goesOn) this.#field.fill(`${text}\n${this.#field.text()}`);
       else if (wasPasted) await this.#runText(`${text}\n`);
-      else await this.#run([text], false);
+      else await this.#run([text]);
     });
   }
 
   /** Takes what was copied from a page or a terminal: commands, a file, or a word for the line that is there. */
   paste(pasted: string) {
-    const text = pasted.replaceAll("\r\n", "\n");
     this.close();
-    this.#inTurn(() => this.#takePaste(text));
+    this.#inTurn(() => this.#takePaste(pasted));
   }
 
-  async #takePaste(text: string) {
+  async #takePaste(pasted: string) {
+    const text = pasted.replaceAll("\r\n", "\n");
     const line = this.#field.text();
     const { selectionStart: start = line.length, selectionEnd: end = start } = this.#field.field() ?? {};
     const head = line.slice(0, start);
     const tail = line.slice(end);
 
     const isInHereDocument = head.includes("<<") && (await isOpen(this.#player, head));
-    if (!isInHereDocument && isFile(text)) return this.#field.onfile(text);
+    if (!isInHereDocument && isFile(text)) return this.#field.onfile(pasted);
 
     const followsLeftover = !isInHereDocument && line !== "" && line === this.#leftover && isCommands(text);
     const replacesLine = head + tail === "";
@@ -167,7 +167,7 @@ export class Input {
       this.note = `${this.note} ${texts.placeholder(gap.text)}`.trim();
     } else if (leftover) this.#field.fill(fieldText);
 
-    await this.#run(commands, true);
+    await this.#run(commands);
   }
 
   async complete() {

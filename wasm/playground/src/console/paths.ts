@@ -5,7 +5,7 @@ const HOME = "/root";
 
 /** The directory of the console; null inside a container. */
 async function directory(player: Player): Promise<string | null> {
-  const at = Math.max(player.now, player.terminal.log.at(-1)?.to ?? 0);
+  const at = Math.max(player.now, player.terminal.end);
   const isInContainer = /#\s*$/.test(player.frame?.prompt ?? "");
   const output = await player.sim.ask("peek", "pwd", at);
 

@@ -1,5 +1,5 @@
 /** Runs the lines of the console. A few belong to the page: editors, `save`, and the words of a lesson. */
-import { drafts } from "../works/drafts.svelte";
+import { draftedFiles } from "../works/drafts.svelte";
 import { fileName } from "./paths";
 import type { Player } from "../simulation/player.svelte";
 import type { Answer } from "../simulation/protocol";
@@ -11,13 +11,15 @@ export interface Page {
   note(text: string): void;
 }
 
+const LESSON_WORDS = ["hint", "solution", "exercise", "goal", "lessons"];
+
 const isInExperiment = (player: Player) => "lead" in player;
 
 /** What would surprise in the outcome of a line. */
-function caveat({ requests }: Player, line: string): string | undefined {
+function caveat({ requests, machine }: Player, line: string): string | undefined {
   const words = line.split(/[\s=<"']+/).map((word) => `/${word.replace(/^\.\//, "")}`);
-  const unsaved = Object.keys(drafts).find((key) => key.startsWith("/") && words.some((word) => key.endsWith(word)));
-  if (unsaved) return texts.unsaved(unsaved.slice(1));
+  const unsaved = draftedFiles(machine).find((name) => words.some((word) => `/${name}`.endsWith(word)));
+  if (unsaved) return texts.unsaved(unsaved);
 
   const port = /\bcurl\s.*:(\d+)/.exec(line)?.[1];
   const rival = requests.find(({ to, ways }) => to === port && ways.length > 0);
@@ -31,7 +33,7 @@ async function answerHere(player: Player, line: string, page: Page): Promise<boo
 
   const path = /^(?:sudo\s+)?(?:vi|vim|nano|edit)\s+([^\s;&|]+)$/.exec(line)?.[1];
   const name = path && (await fileName(player, path));
-  const reply = player.terminal.guide?.(line) ?? (["hint", "solution"].includes(line) ? texts.onlyInLessons : null);
+  const reply = player.terminal.guide?.(line) ?? (LESSON_WORDS.includes(line) ? texts.onlyInLessons : null);
 
   if (name) page.edit(name);
   else if (reply === null) return false;
@@ -42,15 +44,18 @@ async function answerHere(player: Player, line: string, page: Page): Promise<boo
 }
 
 /** Runs each line when the one before it has returned, as a terminal does, and plays all of it from the beginning. */
-export async function run(player: Player, lines: string[], isPasted: boolean, page: Page) {
+export async function run(player: Player, lines: string[], page: Page) {
   const answers: Answer[] = [];
-  const type = async (line: string, waits: boolean) => {
-    const answer = await player.type(line, answers.at(-1)?.to, waits);
+  const type = async (line: string) => {
+    const answer = await player.type(line, answers.at(-1)?.to, true);
     if (answer) answers.push(answer);
     if (answer?.request === "save") {
       const baseName = answer.path?.replace(/^.*\//, "");
       const { saveScenario } = await import("../works/placeholders");
-      await saveScenario(baseName || "scenario.yaml", answer.content ?? "", player);
+      // The console saves what was typed up to its moment, which may lie in the past.
+      const hasLaterLines = player.terminal.lastCommandAt > answer.to && !isInExperiment(player);
+      const yaml = hasLaterLines ? await player.file() : (answer.content ?? "");
+      await saveScenario(baseName || "scenario.yaml", yaml, player);
     }
   };
 
@@ -59,16 +64,16 @@ export async function run(player: Player, lines: string[], isPasted: boolean, pa
 
     if (isDemoInTheWay(player, line)) {
       const isThere = player.view?.services.some(({ id, name }) => name === DEMO && id === player.series[0]?.id);
-      const isRemoved = player.terminal.log.some((typed) => typed.line.includes(`service rm ${DEMO}`));
+      const isRemoved = player.terminal.history.some((typed) => typed.line.includes(`service rm ${DEMO}`));
       // The file of a column belongs to its experiment.
       if (!isInExperiment(player)) await dismissClient(player);
-      if (isThere && !isRemoved) await type(`docker service rm ${DEMO}`, true);
+      if (isThere && !isRemoved) await type(`docker service rm ${DEMO}`);
       page.note(texts.demoRemoved(DEMO));
     }
 
     const note = caveat(player, line);
     if (note) page.note(note);
-    await type(line, isPasted);
+    await type(line);
   }
 
   // A line does not start the paused clock of an experiment.

@@ -11,6 +11,9 @@ export const PAGE = "page=";
 /** The first paint is a running cluster: this is the moment at which it runs. */
 export const first = { name: "playground", yaml: start, at: 5_500_000_000 };
 
+/** What stands in the place of a cluster that cannot be had. */
+export const NO_CLUSTER = "version: 1\ncluster: {managers: 1}\n";
+
 /** Only a translation needs the English titles before the menu does. */
 const titles = language === "en" ? {} : (await import("virtual:titles")).default;
 

@@ -39,7 +39,7 @@
     const { openForm, eventForm } = await import("../build");
     const { active } = lead;
     lead.clock.pause();
-    if (active.view) await openForm(active, eventForm(active.view, clock(lead.now)));
+    await openForm(active, eventForm(active));
   }
 </script>
 

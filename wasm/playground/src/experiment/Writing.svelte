@@ -1,8 +1,29 @@
+<script lang="ts" module>
+  interface NoteFields {
+    seconds: number;
+    variant: number | null;
+    text: string;
+    /** The note as the file has it, with its other languages. */
+    old: Translated | null;
+  }
+
+  interface Fields {
+    title: string;
+    question: string;
+    measure: string;
+    conclusion: string;
+    notes: NoteFields[];
+  }
+
+  /** What was entered and not applied, with the fields that it began with. It is there when the form opens again. */
+  const unapplied = new WeakMap<Experiment, { initial: string; fields: Fields }>();
+</script>
+
 <script lang="ts">
   /** The form for what an experiment tells: its title, question, measure, notes and conclusion. */
-  import { untrack } from "svelte";
+  import { onDestroy, untrack } from "svelte";
   import type { ExperimentNote, ExperimentTexts, Translated } from "../core";
-  import { shownTitle } from "../examples/scenarios";
+  import { first, shownTitle } from "../examples/scenarios";
   import Modal from "../widgets/Modal.svelte";
   import Prose from "../widgets/Prose.svelte";
   import type { Experiment } from "./experiment.svelte";
@@ -12,31 +33,48 @@
 
   let { experiment, onclose }: { experiment: Experiment; onclose: () => void } = $props();
 
-  interface NoteFields {
-    seconds: number;
-    variant: number | null;
-    text: string;
-    /** The note as the file has it, with its other languages. */
-    old: Translated | null;
-  }
-
   const { written, view, lead } = untrack(() => experiment);
   const { form: words } = texts;
   const oldTitle = shownTitle(view.question ?? "");
 
-  let title = $state(oldTitle);
-  let question = $state(translated(written.question ?? ""));
-  let measure = $state(written.measure.join(", "));
-  let conclusion = $state(translated(written.conclusion ?? ""));
-  let notes = $state<NoteFields[]>(
-    written.notes.map(({ at_ns, variant, text }) => ({
+  // The texts of free play's scenario are about its own story, and no part of a question that is asked there.
+  const isOwn = (text: Translated) => typeof text !== "string" || !first.yaml.includes(` ${text.trim()}\n`);
+  const ownNotes = written.notes.filter(({ text }) => isOwn(text));
+  const initial = JSON.stringify({
+    title: oldTitle,
+    question: translated(written.question ?? ""),
+    measure: written.measure.join(", "),
+    conclusion: written.conclusion && isOwn(written.conclusion) ? translated(written.conclusion) : "",
+    notes: ownNotes.map(({ at_ns, variant, text }) => ({
       seconds: at_ns / 1e9,
       variant,
       text: translated(text),
       old: text,
     })),
-  );
+  } satisfies Fields);
+
+  const owner = untrack(() => experiment);
+  const left = unapplied.get(owner);
+  const start = left?.initial === initial ? left.fields : (JSON.parse(initial) as Fields);
+
+  let title = $state(start.title);
+  let question = $state(start.question);
+  let measure = $state(start.measure);
+  let conclusion = $state(start.conclusion);
+  let notes = $state(start.notes);
   let failure = $state("");
+
+  let isApplied = false;
+  // Escape closes the form, also by mistake.
+  $effect(() => {
+    unapplied.set(owner, { initial, fields: { title, question, measure, conclusion, notes: $state.snapshot(notes) } });
+  });
+  onDestroy(() => isApplied && unapplied.delete(owner));
+
+  function onapplied() {
+    isApplied = true;
+    onclose();
+  }
 
   function addNote() {
     notes.push({ seconds: Math.ceil(lead.now / 1e8) / 10, variant: null, text: "", old: null });
@@ -56,7 +94,7 @@
       conclusion: retyped(written.conclusion, conclusion),
       is_outdated: false,
     };
-    experiment.rewrite(title === oldTitle ? null : title, changed).then(onclose, (why: unknown) => {
+    experiment.rewrite(title === oldTitle ? null : title, changed).then(onapplied, (why: unknown) => {
       failure = reason(why);
     });
   }

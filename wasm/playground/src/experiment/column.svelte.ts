@@ -70,8 +70,8 @@ export class Column extends Player {
     return !isWaiting || this.halts.some((halt) => halt === this.stop);
   }
 
-  override type(line: string, wanted?: number, isPasted?: boolean) {
-    return this.lead.type(line, wanted, isPasted);
+  override type(line: string, wanted?: number, isAtPrompt?: boolean) {
+    return this.lead.type(line, wanted, isAtPrompt);
   }
 
   override write(file: Named) {

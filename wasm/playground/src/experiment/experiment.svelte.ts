@@ -159,7 +159,7 @@ export class Experiment {
     if (hasBegunLater || lead.now >= conclusion_ns) this.isAsking = false;
 
     if (lead.isPlaying || lead.now !== contrast_ns) this.isRecalling = false;
-    // A line that is typed at an earlier moment would drop those after it.
+    // The next line is meant to follow those that were typed.
     const hasLaterLines = this.columns.some(({ terminal }) => terminal.log.some(({ at }) => at > contrast_ns));
     if (!lead.isPlaying && lead.now === conclusion_ns && contrast_ns < conclusion_ns && !hasLaterLines) {
       this.isRecalling = true;
@@ -423,10 +423,30 @@ export class Experiment {
     const playsOtherRun = (this.outcomes.playback?.seed ?? null) !== null;
     if (playsOtherRun) show({ about: "experiment", text: texts.backToOwn, choices: [], isNews: true, details: [] });
 
+    await Promise.all([this.#reopenColumns(), this.outcomes.follow(null)]);
+  }
+
+  /** Whether a line, or else a written file, changes a column before something that was typed in it. */
+  async #wouldReplaceLines(at: number, line?: string): Promise<boolean> {
+    for (const { terminal, sim } of this.columns) {
+      const hasLaterLines = terminal.lastCommandAt > at;
+      if (hasLaterLines && (line === undefined || (await sim.ask("isChange", line, at)))) return true;
+    }
+    return false;
+  }
+
+  /** Opens the columns from the file. What was typed in them is then a step, which an earlier event leaves in place. */
+  async #reopenColumns() {
     const { yaml, sim, now } = this.lead;
+    const machines = this.columns.map(({ machine }) => machine);
     const view = await sim.ask("variants", yaml);
-    await Promise.all([this.#load(view, now), this.outcomes.follow(null)]);
+    await this.#load(view, now);
     this.#noteOpened(yaml, view);
+
+    for (const [index, column] of this.columns.entries()) {
+      const machine = machines[index];
+      if (machine && machine !== column.machine) await column.terminal.enter(`on ${machine}`, now);
+    }
   }
 
   /** Gives a line to the chosen column, or to all at the same moment. It has returned when it has in all. */
@@ -438,8 +458,9 @@ export class Experiment {
       return { answer: emptyAnswer(at), isStep: false, now: this.lead.now };
     }
 
+    if (await this.#wouldReplaceLines(at, line)) await this.#reopenColumns();
     const entries = await this.#inEachSwarm(
-      (swarm) => swarm.terminal.enter(line, at),
+      (swarm) => swarm.terminal.enter(line, at, true),
       ({ isStep }) => isStep || /^seed\s/.test(line),
     );
     if (entries.some(isWorthReading)) frame.openConsole();
@@ -449,6 +470,7 @@ export class Experiment {
 
   /** Writes a file where lines go. */
   async put(file: Named, at: number): Promise<boolean> {
+    if (await this.#wouldReplaceLines(at)) await this.#reopenColumns();
     const written = await this.#inEachSwarm((swarm) => swarm.terminal.put(file, at), Boolean);
     return written.every(Boolean);
   }

@@ -1,8 +1,9 @@
 <script lang="ts">
   /** The title of what is open. A native select lies over it, and lists the examples and the user's works. */
-  import { OWN, PAGE, shownTitle } from "../examples/scenarios";
-  import { language, t } from "../messages";
+  import { OWN, PAGE } from "../examples/scenarios";
+  import { t } from "../messages";
   import { painted } from "../simulation/sim";
+  import { labelOf } from "../works/labels";
   import type { Opened } from "../works/opened.svelte";
   import type { Work } from "../works/works";
 
@@ -16,21 +17,13 @@
   /** A closed select shows one entry, but the browser lays out all. So the others come after the first picture. */
   let topics = $state.raw<typeof import("../examples/topics").menu>([]);
   void painted.then(() => import("../examples/topics")).then(({ menu }) => (topics = menu));
-
-  /** Returns the time of a work from today, and the day of an older one. */
-  function when(moment: number): string {
-    const date = new Date(moment);
-    return date.toDateString() === new Date().toDateString()
-      ? date.toLocaleTimeString(language, { hour: "2-digit", minute: "2-digit" })
-      : date.toLocaleDateString(language, { month: "short", day: "numeric" });
-  }
 </script>
 
 {#snippet works(listed: Work[])}
   {#if listed.length > 0}
     <optgroup label={t.ownScenario}>
       {#each listed as work (work.id)}<option value={OWN + work.id}>
-          {shownTitle(work.title)}, {when(work.id)}
+          {labelOf(work, userWorks)}
         </option>{/each}
     </optgroup>
   {/if}

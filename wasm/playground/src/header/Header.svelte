@@ -39,6 +39,7 @@
   /** Whether the menu takes the buttons of the line, too. */
   let isFolded = $derived(narrow.current || projector.isWhole);
   let isFinding = $state(false);
+  let isListingWorks = $state(false);
   /** Each click makes a new object, so that what is open is shared anew. */
   let sharing = $state.raw<{ wantsFile: boolean } | null>(null);
   const onplayground = () => (sharing = { wantsFile: true });
@@ -66,6 +67,7 @@
 
   let settings: Entry[] = $derived([
     { label: t.findExample, act: () => (isFinding = true) },
+    { label: t.works, act: () => (isListingWorks = true) },
     { label: t.table, isChecked: frame.isTable, act: () => (frame.isTable = !frame.isTable) },
     ...(player.isLesson ? [] : [{ label: t.narrator.through, isChecked: preferences.playsThrough, act: togglePace }]),
     ...(isClockLocked ? [] : moves),
@@ -118,6 +120,11 @@
   {#if isFinding}
     {#await import("../examples/Examples.svelte") then { default: Examples }}
       <Examples {onchoose} onclose={() => (isFinding = false)} />
+    {/await}
+  {/if}
+  {#if isListingWorks}
+    {#await import("../works/Works.svelte") then { default: Works }}
+      <Works {opened} onclose={() => (isListingWorks = false)} />
     {/await}
   {/if}
   {#if isAsking}

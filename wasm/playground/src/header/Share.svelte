@@ -53,7 +53,7 @@
 
     // A reload has to return to the user's own values, and the address bar must not offer them to others.
     const isInAddressBar = fragment === withValues && address === new URL(`#${fragment}`, location.href).href;
-    if (isInAddressBar) history.replaceState(null, "", address);
+    if (isInAddressBar) history.replaceState(history.state?.work ? history.state : null, "", address);
 
     const successText = address.length > LENGTH_MAX ? texts.shareLong(address.length) : texts.shareCopied;
     return copy(address, successText, isInAddressBar ? texts.shareFailed : texts.copyThis(address));

@@ -34,7 +34,7 @@
   // The teacher's texts are not stored, so leaving the page would lose them.
   $effect(() => guard(() => title + task + hints !== ""));
 
-  const moment = () => Math.round(Math.max(player.now, player.terminal.log.at(-1)?.to ?? 0));
+  const moment = () => Math.round(Math.max(player.now, player.terminal.end));
 
   function start() {
     player.isPlaying = false;

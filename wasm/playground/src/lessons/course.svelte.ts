@@ -53,6 +53,7 @@ export class Course {
   guess = $state.raw<Guess | null>(null);
   /** How the goals end if nothing more is typed; null before the first line. */
   goals = $state.raw<Goal[] | null>(null);
+  /** Whether the lines that are in effect reach all goals. A later line can end that. */
   isSolved = $state(false);
   /** Whether no solution of the lesson works any more, although no goal is lost. */
   isAstray = $state(false);
@@ -105,8 +106,8 @@ export class Course {
   /** The moment at which the learner is: now, or when the last line has returned. */
   get moment(): number {
     const player = this.#player();
-    const last = player.terminal.log.at(-1);
-    return Math.max(player.now, last ? Math.min(last.to, last.at + PATIENCE_NS) : 0);
+    const ends = player.terminal.history.map(({ at, to }) => Math.min(to, at + PATIENCE_NS));
+    return Math.max(player.now, player.terminal.lastCommandAt, ...ends);
   }
 
   /** The first goal that is missed: one that is lost before one that is only open. */
@@ -208,6 +209,8 @@ export class Course {
     if (!lesson) return null;
 
     switch (line) {
+      case "exercise":
+      case "task":
       case "goal":
         return lesson.task;
       case "hint":
@@ -218,6 +221,9 @@ export class Course {
       case "next":
         if (this.next) this.onopen(this.next.name);
         else this.isListed = true;
+        return "";
+      case "lessons":
+        this.isListed = true;
         return "";
       case "reset":
         this.restart();
@@ -375,12 +381,12 @@ export class Course {
   /** Called when the clock stands: if the learner let it run, something may have been decided. */
   async judgeMoment() {
     const { now } = this.#player();
-    if (!this.current || this.isAsking || this.race === "running") return;
-    if (now > this.#judgedAt + WATCH_NS) await this.#judge(now);
+    if (!this.current || this.isAsking || this.isSolved || this.race === "running") return;
+    if (now > this.#judgedAt + WATCH_NS) await this.#judge(this.moment);
   }
 
   async #judge(at: number) {
-    if (this.isSolved || this.isShowing || !this.current) return;
+    if (this.isShowing || !this.current) return;
 
     const judgement = ++this.#judgement;
     const goals = await this.#player().sim.ask("goals", language, at);
@@ -392,11 +398,13 @@ export class Course {
     this.isAstray = false;
 
     if (this.missed === null) {
-      this.#solve(at);
+      if (!this.isSolved) this.#solve(at);
       const account = await this.#player().sim.ask("account", language, at);
       if (judgement === this.#judgement) this.account = account;
       return;
     }
+
+    this.isSolved = false;
 
     // In a race, the next line must not wait for the search for a repair.
     if (this.missed.state === "lost" || this.race === "running") return;
@@ -427,8 +435,8 @@ export class Course {
     if (this.race === "over") this.race = "off";
 
     const player = this.#player();
-    const last = player.terminal.log.at(-1);
-    const isLineToBlame = last && last.line !== "undo" && last.at >= this.#reachableAt && last.undoCount > 0;
+    const last = player.terminal.history.at(-1);
+    const isLineToBlame = last && last.at >= this.#reachableAt && last.undoCount > 0;
     if (isLineToBlame) {
       await player.type("undo");
       return;

@@ -63,7 +63,11 @@
     player.isPlaying = !experiment;
   }
 
-  let step = $derived.by((): Step => {
+  const playOn: Step = { label: t.narrator.next, act: () => player.clock.goOn() };
+  /** Whether the pointer has come for "Go on", and is still there. */
+  let isAimedAt = $state(false);
+
+  let nextStep = $derived.by((): Step => {
     if (frame.cue) return frame.cue.step;
     if (player.isLesson) return { label: t.narrator.next, act: () => undefined, isDisabled: true };
     if (experiment?.isHidden) return { label: t.frame.reveal, act: () => experiment.reveal() };
@@ -74,8 +78,7 @@
 
     const isOfferDue =
       offer && (offer.isUrgent || preferences.playsThrough || (!nextStop && player.terminal.log.length === 0));
-    if ((hasMore && !isOfferDue) || awaitsOffer || (!reader && !proposal))
-      return { label: t.narrator.next, act: () => player.clock.goOn() };
+    if ((hasMore && !isOfferDue) || awaitsOffer || (!reader && !proposal)) return playOn;
 
     if (tour && tour.paragraph < lastParagraph) return { label: t.narrator.next, act: () => (tour.paragraph += 1) };
 
@@ -100,6 +103,11 @@
     if (offer) return { ...offer, act: () => perform(player, offer.line), isOffer: true };
     return again;
   });
+
+  /** An offer changes the swarm, so it never takes the place of "Go on" under the pointer. */
+  let step = $derived(isAimedAt && nextStep.isOffer && nextStep.line ? playOn : nextStep);
+
+  const aim = () => (isAimedAt = step === playOn);
 
   async function act() {
     // The core may still be looking for the repair that has to come before the next block.
@@ -136,6 +144,9 @@
   });
 </script>
 
+<!-- A finger leaves the button after each tap, and has moved on only when it touches something else. -->
+<svelte:window onpointerdown={({ target }) => (isAimedAt &&= target === button)} />
+
 <div class="steps">
   {#if !isFigure}
     <button
@@ -161,6 +172,9 @@
     bind:this={button}
     disabled={step.isDisabled}
     onclick={act}
+    onpointerenter={aim}
+    onpointerdown={aim}
+    onpointerleave={({ pointerType }) => (isAimedAt &&= pointerType === "touch")}
     aria-keyshortcuts={step.isOffer ? undefined : "ArrowRight"}
   >
     {step.label}

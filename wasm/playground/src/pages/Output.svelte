@@ -58,10 +58,16 @@
     };
   }
 
-  /** What a terminal shows while its command runs. Without a number, the last terminal is meant. */
+  /** What a terminal has printed and shows while its command runs. Without a number, the last terminal is meant. */
   function screen(terminal?: number | null): string {
     const screens = player.frame?.screens ?? [];
-    return screens.findLast((candidate) => terminal == null || candidate.terminal === terminal)?.text ?? "";
+    const live = screens.findLast((candidate) => terminal == null || candidate.terminal === terminal);
+    if (!live) return "";
+
+    const printed = player.lines.filter(
+      (line) => line.terminal === live.terminal && line.kind !== "command" && line.at_ns <= now,
+    );
+    return [...printed.map(({ text }) => text), live.text].join("\n");
   }
 
   let file = $derived(typed.find(({ text }) => text !== undefined));

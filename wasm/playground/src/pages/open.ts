@@ -69,7 +69,7 @@ export const unread = (source: Source): Reading => ({ source, scenario: null, lo
 
 const isString = (value: unknown) => typeof value === "string";
 
-function isTyped(typed: Partial<Typed> | null): boolean {
+export function isTyped(typed: Partial<Typed> | null): boolean {
   const { at, to, line, text } = typed ?? {};
   return Number.isFinite(at) && Number.isFinite(to) && isString(line) && isString(text ?? "");
 }

@@ -56,9 +56,6 @@ export const TOUR = "first-minute";
 export const linesOf = (block: PageBlock, values = block.values) =>
   block.commands.map((pieces) => pieces.map(({ text, placeholder }) => (placeholder && values[text]) || text).join(""));
 
-/** Whether a line only takes the console to another machine. */
-const isMove = ({ line }: Typed) => line.startsWith("on ");
-
 export class Reader {
   /** The panes that the user has asked for or put away. */
   panes = $state<Partial<Record<PagePane, boolean>>>({});
@@ -73,12 +70,13 @@ export class Reader {
   join = $state.raw<Repair | null>(null);
   /** What the narrator's button does for each block, by the index of the block. */
   readonly starters = new Map<number, () => void>();
-  /** The runs that were not undone, in their order. */
+  /** The runs whose lines are all in effect, in their order. */
   readonly runs: Run[];
   /** The scenario that the page is read on. */
   readonly yaml: string;
   readonly isTour: boolean;
 
+  /** All runs, since undo and redo can bring one back. */
   #runs = $state.raw<Run[]>([]);
   /** How many paragraphs the first minute has said before a block. */
   #said = $state.raw({ block: 0, count: 0 });
@@ -91,11 +89,9 @@ export class Reader {
     this.yaml = player.yaml;
     this.isTour = "name" in source && source.name === TOUR;
 
-    const isInEffect = ({ end }: Run) => {
-      const { log } = player.terminal;
-      const changesAfterRun = log[end - 1]?.undoCount ?? Infinity;
-      const changesNow = log.at(-1)?.undoCount ?? 0;
-      return changesAfterRun <= changesNow;
+    const isInEffect = ({ start, end }: Run) => {
+      const { log, places } = player.terminal;
+      return end <= log.length && log.slice(start, end).every((_, index) => places.has(start + index));
     };
     this.runs = $derived(this.#runs.filter(isInEffect));
   }
@@ -141,11 +137,11 @@ export class Reader {
 
   /** When the next block would run. A reader who is faster than the clock skips ahead. */
   get moment(): number {
-    return Math.max(this.player.now, this.#restsAt, this.player.terminal.log.at(-1)?.to ?? 0);
+    return Math.max(this.player.now, this.#restsAt, this.player.terminal.end);
   }
 
   get reading(): Reading {
-    return { source: this.source, scenario: this.page.scenario, log: this.player.terminal.log, runs: this.runs };
+    return { source: this.source, scenario: this.page.scenario, log: this.player.terminal.log, runs: this.#runs };
   }
 
   /** The values that placeholders have had in other blocks. A block that runs again asks for its own again. */
@@ -191,7 +187,7 @@ export class Reader {
   async record(block: number, type: (keyboard: Keyboard) => Promise<boolean>) {
     if (this.isBusy) return;
 
-    const { player, runs, moment } = this;
+    const { player, moment } = this;
     const start = player.terminal.log.length;
     const line = this.page.blocks[block]?.line;
 
@@ -208,12 +204,11 @@ export class Reader {
       try {
         player.clock.pause();
         const isRun = (await type({ now, wait, enter, notes })) && player.terminal.log.length > start;
-        if (isRun) this.#runs = [...runs, { block, line, start, end: player.terminal.log.length, ...notes }];
+        if (isRun) this.#runs = [...this.#runs, { block, line, start, end: player.terminal.log.length, ...notes }];
 
-        // A line from before the block replaces the block, as it does any later line.
-        player.terminal.onstep = async (at) => (at < moment ? undefined : this.#resumeBlock(at));
-        // In a lesson, a line waits for the one before it, as in a terminal.
-        player.clock.queuedUntil = player.isLesson ? now() : 0;
+        // What the reader types or presses meanwhile must not replace the rest of the block.
+        player.clock.queuedUntil = player.isLesson ? now() : player.terminal.lastCommandAt;
+        player.clock.returnsAt = player.terminal.end;
         player.clock.hurry(moment, this.#restsAt, SHOW_SECONDS);
         // In a lesson, time stands still while the learner reads.
         if (player.isLesson) player.clock.stopAt = this.#restsAt;
@@ -221,35 +216,6 @@ export class Reader {
         this.isBusy = false;
       }
     });
-  }
-
-  /** Types the rest of the last block again, after a line of the user has landed within the block. */
-  async #resumeBlock(at: number) {
-    const { player, runs } = this;
-    const run = runs.at(-1);
-    if (!run) return;
-
-    const blockLog = player.terminal.log.slice(run.start, run.end);
-    const cut = blockLog.findIndex((typed) => typed.at > at && !isMove(typed));
-    if (cut < 0) return;
-
-    // The remaining lines need the console at the machine where the block had left it.
-    const remaining = blockLog.slice(cut);
-    const lastMove = blockLog.slice(0, cut).findLast(isMove);
-    if (lastMove) remaining.unshift(lastMove);
-
-    const start = player.terminal.log.length;
-    let now = blockLog[cut]?.at ?? at;
-    for (const { line, text, at: typedAt } of remaining) {
-      // The waits between the commands stay.
-      now = Math.max(now, typedAt);
-      if (text === undefined) await this.#enter(line, now);
-      else await player.terminal.put({ name: line, text }, now);
-      now = player.terminal.log.at(-1)?.to ?? now;
-    }
-
-    const done = cut > 0 ? [{ ...run, end: run.start + cut, warnings: [] }] : [];
-    this.#runs = [...runs.slice(0, -1), ...done, { ...run, start, end: player.terminal.log.length }];
   }
 
   /** Takes back a block and all that came after it. */
@@ -260,7 +226,7 @@ export class Reader {
       const start = this.runs.find((run) => run.block === block)?.start;
       if (start === undefined) return;
 
-      const runs = this.runs.filter((run) => run.start < start);
+      const runs = this.#runs.filter((run) => run.start < start);
       const at = log[start]?.at ?? 0;
 
       player.clock.pause();

@@ -52,7 +52,7 @@ export class Clock {
   typing = $state(0);
   /** Up to this moment, lines have been given that the clock has not reached. A line before them would drop them. */
   queuedUntil = 0;
-  /** In a lesson, when the last line returns: as in a terminal, the next one begins then. */
+  /** When the last line returns: as in a terminal, the next one at the prompt begins then. */
   returnsAt = 0;
   /** When the clock stops playing by itself. */
   stopAt = Infinity;
@@ -89,16 +89,24 @@ export class Clock {
     this.#isFresh = false;
     this.#slowDown();
     this.stopAt = Infinity;
+    this.forgetQueue();
+    this.now = at;
+  }
+
+  /** Lets the next line begin at the moment that is shown. */
+  forgetQueue() {
     this.returnsAt = 0;
     this.queuedUntil = 0;
-    this.now = at;
   }
 
   /** Goes to a moment. */
   seek(at: number) {
+    this.forgetQueue();
+    this.#jump(at);
+  }
+
+  #jump(at: number) {
     this.#isFresh = false;
-    this.returnsAt = 0;
-    this.queuedUntil = 0;
     this.now = Math.max(0, at);
     this.#played.refresh("jump");
   }
@@ -119,7 +127,7 @@ export class Clock {
     const at = this.nextStop?.at_ns;
     if (at === undefined) this.isPlaying = true;
     else if (this.isPlaying) {
-      this.seek(at);
+      this.#jump(at);
       this.#isFresh = true;
     } else {
       const passed = this.#played.stops.filter(({ at_ns }) => this.now < at_ns && at_ns < at);

@@ -266,8 +266,8 @@ export class Player extends Run {
   }
 
   /** Types a line of the user. A column hands it to the experiment instead. */
-  type(line: string, wanted?: number, isPasted?: boolean) {
-    return this.terminal.type(line, wanted, isPasted);
+  type(line: string, wanted?: number, isAtPrompt?: boolean) {
+    return this.terminal.type(line, wanted, isAtPrompt);
   }
 
   /** Writes a file of the user. A column hands it to the experiment instead. */
@@ -308,7 +308,6 @@ export class Player extends Run {
 
     // A clock that stands brings no frame with what the second half of the core knows.
     if (this.frame?.mechanism === null) this.refresh();
-    if (ahead.complete) this.terminal.noteDropped(ahead.lines);
   }
 
   /** Runs once in every animation frame. */

@@ -65,7 +65,7 @@ export interface Frame {
   images: Images | null;
   /** The JSON of `[Mechanism, ControlLoop]`, as text because most frames have the same; null until the whole core is there. */
   mechanism: string | null;
-  /** Terminals whose line has not returned, with what they show. */
+  /** Terminals whose line has not returned, with what they show beyond its output so far. */
   screens: { terminal: number; text: string }[];
   prompt: string;
   undoCount: number;
@@ -176,14 +176,47 @@ export interface WithPlaceholders {
   names: string[];
 }
 
+/** What a line or a written file has done to the history of the run. */
+export interface Effect {
+  /** The core's number for the state that the changes have led to. Undo and redo return to earlier numbers. */
+  revision: number;
+  /** When it began in the swarm. */
+  beganAt: number;
+  /** When the last command of the run begins, and when the last thing is typed, which may be a Ctrl-C. */
+  lastCommandAt: number;
+  lastInputAt: number;
+}
+
+/** What the core makes of a typed line. */
+export interface LineResult {
+  answer: Answer;
+  isTraced: boolean;
+  /** Whether a copy has answered, because the line only looks and later ones follow. */
+  isFromCopy: boolean;
+  effect: Effect;
+  /** The prompt at which it was typed. */
+  prompt: string;
+  frame: Frame;
+}
+
+/** A stack among the user's files, as `swarmlab check` finds it. */
+export interface FoundStack {
+  name: string;
+  /** Each file overrides those before it. */
+  files: string[];
+  services: string[];
+}
+
 /** Every question, with its answer. */
 export interface Questions {
   /** Begins with a scenario; an empty list of errors means that it did. */
   open(yaml: string, at: number): { diagnostics: Diagnostic[]; frame: Frame | null };
   check(yaml: string): Diagnostic[];
   frame(at: number): Frame;
-  /** Types a line at a moment. What leaves a trace is shown from there. */
-  type(line: string, at: number): { answer: Answer; isTraced: boolean; prompt: string; frame: Frame };
+  /** Types a line at a moment. One of the user `isWatched`, unlike one of a page, which runs as in the program. */
+  type(line: string, at: number, isWatched: boolean): LineResult;
+  /** Whether a line would change anything at a moment. */
+  isChange(line: string, at: number): boolean;
   /** What a line would print. It runs in a copy, and leaves no trace. */
   peek(line: string, at: number): string;
   complete(line: string, cursor: number): Completions;
@@ -192,7 +225,7 @@ export interface Questions {
   /** The files at the node where lines are typed, with their names; null if they are as they were. */
   files(at: number): [string, string][] | null;
   /** Writes a file at the node where lines are typed, at a moment. */
-  write(name: string, text: string, at: number): Frame & { isWritten: boolean };
+  write(name: string, text: string, at: number): { isWritten: boolean; effect: Effect; frame: Frame };
   task(id: number): TaskView | null;
   why(id: number, at: number): Why | null;
   /** What `explain` says about a service or a node; null if there is none of that name. */
@@ -213,7 +246,7 @@ export interface Questions {
   /** Plays some of the prepared runs, and says how many have been played. */
   searchOn(most?: number): number;
   /** Deploys stack files to a generated cluster, for a search. */
-  searchStack(name: string, files: [string, string][]): { yaml: string } | StackMistake;
+  searchStack(files: [string, string][]): { yaml: string } | StackMistake;
   /** Prepares the runs of that search, and says how many. */
   listRuns(): number;
   /** The short report, when all runs have been played. */
@@ -259,8 +292,10 @@ export interface Questions {
   numbers(yaml: string): VariantNumber[];
   /** The file with another value for one of the numbers of a variant. */
   setNumber(yaml: string, variant: number, change: number, value: number): string;
+  /** The stacks among some files. Fails with the reason if one of the files cannot be used. */
+  findStacks(files: [string, string][]): FoundStack[];
   /** The mistakes and warnings in stack files. */
-  lint(name: string, files: [string, string][], testsFixes: boolean): LintView;
+  lint(files: [string, string][], testsFixes: boolean): LintView;
   /** The text of a file, or why it is none. */
   decodeFile(bytes: Uint8Array): DecodedFile;
   /** The names of the variables, secrets and options whose values some texts hold, likely credentials first. */

@@ -30,9 +30,9 @@ export const searchQuestions = {
     return played;
   },
 
-  searchStack(name, files) {
+  searchStack(files) {
     try {
-      runs = Search.ofStack(name, JSON.stringify(files));
+      runs = Search.ofStack("", JSON.stringify(files));
     } catch (why) {
       // The core throws a mistake in the files as JSON.
       if (typeof why === "string") return JSON.parse(why);

@@ -1,18 +1,14 @@
 /** The terminal of one swarm: the lines that are typed, their answers, and the files of its machine. */
 import type { Clock } from "./clock.svelte";
-import type { Line } from "../core";
 import type { Named } from "../works/files";
 import { t } from "../messages";
+import { History, type Standing } from "./history";
 import type { Player } from "./player.svelte";
-import type { Answer, Questions } from "./protocol";
+import type { Answer, Effect, LineResult } from "./protocol";
 import { settled } from "./sim";
 
 /** How long after the last seek the files of that moment are requested. */
 const FILES_MS = 150;
-/** The core can begin a line up to so long after it was typed, and the next one must not overtake it. */
-const START_NS = 2e6;
-/** Lines that only wait for the swarm: the next one is typed meanwhile, as in a second terminal. */
-const ONLY_WAITS = /^(@\S+\s+)?(docker\s+(service|stack|events|logs)|curl|watch)\s[^;&]*$/;
 
 /** A line as it was typed, with its answer. The trace has it in other words, or not at all. */
 export interface Said {
@@ -24,7 +20,7 @@ export interface Said {
   prompt: string;
   text: string;
   isError: boolean;
-  /** How many lines could be undone afterwards; null if it is no step of the run. */
+  /** Its place in the log; null if it is no step of the run. */
   step: number | null;
 }
 
@@ -39,6 +35,8 @@ export interface Typed {
   text?: string;
   /** How many lines could be undone afterwards. */
   undoCount: number;
+  /** Set for a line of the user, unlike one of a page or of an earlier release: see the worker's `type`. */
+  isWatched?: boolean;
 }
 
 /** A line that a swarm has answered. */
@@ -57,19 +55,29 @@ const firstWord = (line: string) => line.split(/\s/)[0] ?? "";
 const isMove = (line: string) => ["undo", "redo", "goto", "tick", "run", "seed"].includes(firstWord(line));
 
 export class Terminal {
-  said = $state.raw<Said[]>([]);
   /** Lines that were typed, for the arrow keys. */
   typed = $state.raw<string[]>([]);
   /** The files at the node where lines are typed. */
   files = $state.raw<Named[]>([]);
-  /** Later lines that were dropped, because another one was typed before them. */
+  /** The later lines that the last change has replaced. Undo brings them back. */
   dropped = $state.raw<string[]>([]);
+  /** Whether a copy of the swarm has printed the answer to the last line. */
+  isFromCopy = $state(false);
   /** What a newcomer is told after the last line. */
   tips = $state.raw<Answer["tips"]>([]);
-  /** Everything that was typed since the run was opened. */
+  /** Everything that was typed since the run was opened, also `undo` and what it has taken back. */
   log = $state.raw<Typed[]>([]);
-  /** Called after a line has become a step at a moment, which discards the lines that were to follow. */
-  onstep: ((at: number) => Promise<void>) | null = null;
+  /** The lines of the log that are in effect. */
+  standing = $state.raw<Standing[]>([]);
+  readonly places = $derived(new Set(this.standing.map(({ place }) => place)));
+  readonly history = $derived(this.log.filter((_, place) => this.places.has(place)));
+  /** When the last of those lines has returned. */
+  readonly end = $derived(this.history.reduce((end, { to }) => Math.max(end, to), 0));
+  #said = $state.raw<Said[]>([]);
+  /** The lines with their answers. A step is shown only while it is in effect. */
+  readonly said = $derived(this.#said.filter(({ step }) => step === null || this.places.has(step)));
+  /** When the last command begins. Another one can run beside it from then on, and replaces nothing. */
+  lastCommandAt = 0;
   /** Answers the words of a lesson, such as `hint`; null for any other line. */
   guide: ((line: string) => string | null) | null = null;
 
@@ -78,8 +86,8 @@ export class Terminal {
   #id = 0;
   #isClosed = false;
   #filesTimer: ReturnType<typeof setTimeout> | undefined;
-  /** The lines that were later than the one typed last. */
-  #later: Line[] = [];
+  #history = new History();
+  #lastInputAt = 0;
 
   constructor(player: Player) {
     this.#player = player;
@@ -88,13 +96,16 @@ export class Terminal {
 
   /** Forgets the run before. The arrow keys still bring its lines back. */
   reset() {
-    this.said = [];
+    this.#said = [];
     this.files = [];
     this.dropped = [];
     this.tips = [];
     this.log = [];
-    this.#later = [];
-    this.onstep = null;
+    this.standing = [];
+    this.isFromCopy = false;
+    this.lastCommandAt = 0;
+    this.#lastInputAt = 0;
+    this.#history = new History();
   }
 
   close() {
@@ -110,117 +121,150 @@ export class Terminal {
   /** Shows a line that the page has answered itself. */
   say(line: string, text: string, isError = false) {
     const { now = 0, prompt = "" } = this.#player.frame ?? {};
-    this.said = [...this.said, { id: this.#id++, from: now, to: now, line, prompt, text, isError, step: null }];
+    this.#said = [...this.#said, { id: this.#id++, from: now, to: now, line, prompt, text, isError, step: null }];
   }
 
-  /** Types a line, now or at another moment, and plays on to show the outcome. The next one waits for a pasted one. */
-  async type(line: string, wanted?: number, isPasted = false): Promise<Answer | null> {
+  /**
+   * Types a line, now or at another moment, and plays on to show the outcome. One that is entered at the prompt
+   * begins when the line before it has returned. One of a button acts at once, as in a second terminal.
+   */
+  async type(line: string, wanted?: number, isAtPrompt = false): Promise<Answer | null> {
     const trimmed = line.trim();
     if (!trimmed) return null;
     this.remember(trimmed);
-    return this.#player.inTurn(() => this.#type(trimmed, wanted, isPasted));
+    return this.#player.inTurn(() => this.#type(trimmed, wanted, isAtPrompt));
   }
 
-  async #type(line: string, wanted: number | undefined, isPasted: boolean): Promise<Answer> {
-    const wasPlaying = this.#clock.isPlaying;
-    this.#clock.isPlaying = false;
+  async #type(line: string, wanted: number | undefined, isAtPrompt: boolean): Promise<Answer> {
+    const player = this.#player;
+    const clock = this.#clock;
+    const wasPlaying = clock.isPlaying;
+    clock.isPlaying = false;
 
     // Ctrl-C does not wait for what it is to end.
-    if (firstWord(line) === "interrupt") this.#clock.queuedUntil = 0;
-    const present = wasPlaying ? Math.max(this.#clock.now, this.#clock.returnsAt) : this.#clock.now;
-    const at = Math.max(wanted ?? present, this.#clock.queuedUntil);
+    if (firstWord(line) === "interrupt") clock.forgetQueue();
+    const waits = isAtPrompt || (player.isLesson && wasPlaying);
+    const present = waits ? Math.max(clock.now, clock.returnsAt) : clock.now;
+    const at = Math.max(wanted ?? present, clock.queuedUntil);
 
     // Nothing is awaited between noting the line and moving the clock: a lesson must see both at once.
-    const { answer, isStep, now } = this.#player.experiment
-      ? await this.#player.experiment.enter(line, at)
-      : this.#note(line, at, await this.#player.sim.ask("type", line, at));
-    if (isStep && !this.#player.isLesson && !this.#player.experiment) await this.onstep?.(at);
+    const { answer, isStep, now } = player.experiment
+      ? await player.experiment.enter(line, at)
+      : this.#show(line, at, true, await player.sim.ask("type", line, at, true));
 
-    // A lesson has its own patience with a line that does not return.
-    const letsNextBegin = this.#player.isLesson || (!isPasted && ONLY_WAITS.test(line));
-    const waits = answer.to - at > START_NS;
-    if (isMove(line)) this.#clock.queuedUntil = 0;
-    else this.#clock.queuedUntil = waits && letsNextBegin ? at : answer.to;
+    if (isMove(line)) clock.forgetQueue();
+    else if (isStep) {
+      clock.queuedUntil = Math.max(...(player.experiment?.columns ?? [player]).map((it) => it.terminal.lastCommandAt));
+      // A lesson has its own patience with a line that does not return.
+      if (!player.isLesson) clock.returnsAt = answer.to;
+    }
 
-    // A step has run to its end; the page plays it from its beginning.
-    if (isStep) this.#clock.playFrom(answer.from);
-    else this.#clock.now = now;
-    // In an experiment a clock that stands stays, so that the next line lands at the same moment.
-    if (!isStep || this.#player.experiment) this.#clock.isPlaying = wasPlaying && !isMove(line);
+    // A step has run to its end; the page plays it from its beginning. One that has waited must not be kept
+    // out of sight by a stop at the end of the line before it.
+    const hasWaited = at > clock.now && !player.experiment;
+    if (isStep) clock.playFrom((hasWaited && this.standing.at(-1)?.beganAt) || answer.from);
+    else clock.now = now;
+    // In an experiment a clock that stands stays, so that the next event lands at the same moment.
+    if (!isStep || player.experiment) clock.isPlaying = wasPlaying && !isMove(line);
     return answer;
   }
 
   /** Gives a line to this swarm, and leaves the clock alone. */
-  async enter(line: string, at: number): Promise<Entered> {
-    return this.#note(line, at, await this.#player.sim.ask("type", line, at));
+  async enter(line: string, at: number, isWatched = false): Promise<Entered> {
+    return this.#show(line, at, isWatched, await this.#player.sim.ask("type", line, at, isWatched));
   }
 
-  #note(line: string, at: number, { answer, isTraced, prompt, frame }: ReturnType<Questions["type"]>): Entered {
-    this.dropped = [];
-    const isStep = isTraced && !isMove(line);
+  #show(line: string, at: number, isWatched: boolean, result: LineResult): Entered {
+    const { answer, isTraced, isFromCopy, frame } = result;
+    const isStep = this.#note(line, at, this.log.length, result);
+    this.#append({ at, to: answer.to, line, undoCount: frame.undoCount, ...(isWatched && { isWatched }) }, isStep);
+
+    this.isFromCopy = isFromCopy && answer.text !== "";
     // Outside of a lesson the clock runs on after a line.
     this.tips = answer.tips.filter((tip) => this.#player.isLesson || !isAboutClock(tip));
 
-    // A step leaves the console when it is taken back, or replaced by an earlier one.
-    const stays = ({ step, from }: Said) => step === null || (step <= frame.undoCount && !(isStep && from > at));
-    this.said = [
-      ...this.said.filter(stays),
-      {
-        id: this.#id++,
-        from: isStep ? answer.from : answer.to,
-        to: answer.to,
-        line,
-        prompt,
-        text: answer.request === "load" ? t.loadHere : answer.text,
-        isError: answer.exitCode !== 0,
-        step: isStep ? frame.undoCount : null,
-      },
-    ];
-
     if (isTraced || answer.from !== answer.to) this.#player.changeAfter(at);
-    this.log = [...this.log, { at, to: answer.to, line, undoCount: frame.undoCount }];
-    this.#player.changes += 1;
-    this.#later = isStep ? this.#player.lines.filter((event) => event.kind === "command" && event.at_ns > at) : [];
-
     if (!isStep) this.#player.show(frame, "jump");
     this.refreshFiles(3 * FILES_MS);
     return { answer, isStep, now: frame.now };
   }
 
-  /** Writes a file at the present moment, in place of what it held. False if the node refuses it. */
+  /** Notes a line for a place of the log, with its answer. Returns whether it has become a step of the run. */
+  #note(line: string, at: number, place: number, { answer, isTraced, isFromCopy, effect, prompt }: LineResult) {
+    const isStep = isTraced && !isMove(line);
+    const startsOver = isTraced && firstWord(line) === "seed";
+    if (isStep) this.#noteEffect(place, effect, at);
+    else if (!isFromCopy) this.#noteEffect(place, { ...effect, beganAt: answer.to }, startsOver ? -1 : Infinity);
+
+    const said: Said = {
+      id: this.#id++,
+      from: isStep ? answer.from : answer.to,
+      to: answer.to,
+      line,
+      prompt,
+      text: answer.request === "load" ? t.loadHere : answer.text,
+      isError: answer.exitCode !== 0,
+      step: isStep ? place : null,
+    };
+    this.#said = [...this.#said, said];
+    return isStep;
+  }
+
+  #noteEffect(place: number, { revision, beganAt, lastCommandAt, lastInputAt }: Effect, keepsUntil: number) {
+    this.#history.note({ place, beganAt }, revision, Math.round(keepsUntil));
+    this.lastCommandAt = lastCommandAt;
+    this.#lastInputAt = lastInputAt;
+  }
+
+  /** Adds what was just noted to the log. A step may have replaced later ones. */
+  #append(typed: Typed, isStep: boolean) {
+    const saidBefore = this.said;
+    this.log = [...this.log, typed];
+    this.standing = this.#history.lines;
+    this.#player.changes += 1;
+
+    const replaced = saidBefore.filter(({ step }) => isStep && step !== null && !this.places.has(step));
+    this.dropped = replaced.map(({ line }) => line);
+  }
+
+  /** Writes a file, in place of what it held. That is done after all lines, and replaces none. False if it is refused. */
   write(file: Named): Promise<boolean> {
-    return this.#player.inTurn(() =>
-      (this.#player.experiment ?? this).put(file, Math.max(this.#clock.now, this.#clock.queuedUntil)),
-    );
+    const player = this.#player;
+    return player.inTurn(() => (player.experiment ?? this).put(file, Math.max(this.#clock.now, this.#lastInputAt)));
   }
 
   /** Writes a file in this swarm. */
   async put({ name, text }: Named, at: number): Promise<boolean> {
-    const frame = await this.#player.sim.ask("write", name, text, at);
+    const { isWritten, effect, frame } = await this.#player.sim.ask("write", name, text, at);
     this.#player.changeAfter(Infinity);
-    this.log = [...this.log, { at, to: frame.now, line: name, text, undoCount: frame.undoCount }];
-    this.#player.changes += 1;
+    this.#noteEffect(this.log.length, effect, isWritten ? at : Infinity);
+    this.#append({ at, to: frame.now, line: name, text, undoCount: frame.undoCount }, isWritten);
 
     this.#clock.now = frame.now;
     this.#player.show(frame, "jump");
     await this.#askFiles();
-    return frame.isWritten;
+    return isWritten;
   }
 
-  /** Types again what was typed in this run before. Returns the answers by their places in the log. */
+  /** Types again what was typed before, in a run that has just been opened. Returns the answers by their places. */
   async repeat(log: Typed[]): Promise<Answer[]> {
+    const { sim } = this.#player;
     const answers: Answer[] = [];
-    for (const [place, { at, line, text }] of log.entries()) {
+
+    for (const [place, { at, line, text, isWatched }] of log.entries()) {
       if (text === undefined) {
-        const { answer } = await this.#player.sim.ask("type", line, at);
-        answers[place] = answer;
+        const result = await sim.ask("type", line, at, isWatched === true);
+        this.#note(line, at, place, result);
+        answers[place] = result.answer;
       } else {
-        const frame = await this.#player.sim.ask("write", line, text, at);
+        const { isWritten, effect, frame } = await sim.ask("write", line, text, at);
+        this.#noteEffect(place, effect, isWritten ? at : Infinity);
         this.#player.show(frame, "jump");
       }
     }
 
     this.log = log;
+    this.standing = this.#history.lines;
     this.typed = log.filter((entry) => entry.text === undefined).map((entry) => entry.line);
     return answers;
   }
@@ -239,14 +283,5 @@ export class Terminal {
   refreshFiles(delayMs = FILES_MS) {
     clearTimeout(this.#filesTimer);
     this.#filesTimer = setTimeout(() => void this.#askFiles(), delayMs);
-  }
-
-  /** Finds the later lines that the complete run no longer has. */
-  noteDropped(lines: Line[]) {
-    if (this.#later.length === 0) return;
-
-    const known = new Set(lines.map((line) => `${line.at_ns} ${line.text}`));
-    this.dropped = this.#later.filter((line) => !known.has(`${line.at_ns} ${line.text}`)).map((line) => line.text);
-    this.#later = [];
   }
 }

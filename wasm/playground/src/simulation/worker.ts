@@ -12,6 +12,7 @@ import {
   decodeFile,
   editExperiment,
   experimentTexts,
+  findStacks,
   importCluster,
   lesson,
   lintStack,
@@ -29,7 +30,18 @@ import {
   withPlaceholders,
 } from "../../../pkg/swarmlab_wasm_bg.js";
 import type { Line, Mechanism, Message, Narration, News, Pulse, Requests } from "../core";
-import type { Ahead, CoreRest, CoreStart, Diagnostic, Frame, Questions, Reply, Request, Series } from "./protocol";
+import type {
+  Ahead,
+  CoreRest,
+  CoreStart,
+  Diagnostic,
+  Effect,
+  Frame,
+  Questions,
+  Reply,
+  Request,
+  Series,
+} from "./protocol";
 import { searchQuestions } from "./searches";
 import { imagesOf, NO_SURVEY, surveyRun } from "./survey";
 import { all, count } from "./tasks";
@@ -230,8 +242,9 @@ const later = (a: bigint, b: bigint) => (a > b ? a : b);
 /** Computes the run again from a moment at which it has changed. */
 function recomputeFrom(from: bigint) {
   epoch += 1;
-  computedUntil = from;
-  limit = later(limit, later(from, openConsole().lastNs) + BigInt(MARGIN_NS));
+  // An undo can bring later lines back. The run must not be ended or saved before them.
+  computedUntil = later(from, openConsole().lastInputNs);
+  limit = later(limit, later(computedUntil, openConsole().lastNs) + BigInt(MARGIN_NS));
 
   // The request that changed it is answered first.
   void pause().then(lookAhead);
@@ -243,6 +256,18 @@ const moment = (at: number) => BigInt(Math.max(0, Math.round(at)));
 function consoleAt(at: number): Console {
   openConsole().standAtNs(moment(at));
   return openConsole();
+}
+
+/** Returns the effect of what was just typed at a moment. */
+function effectFrom(at: number): Effect {
+  const session = openConsole();
+  const times = Array.from(session.commandTimesNs, Number);
+  return {
+    revision: session.revision,
+    beganAt: times.find((time) => time > Math.round(at)) ?? Number(session.nowNs),
+    lastCommandAt: times.at(-1) ?? 0,
+    lastInputAt: Number(session.lastInputNs),
+  };
 }
 
 const questions: Questions = {
@@ -273,18 +298,20 @@ const questions: Questions = {
     return frame();
   },
 
-  type(line, at) {
+  type(line, at, isWatched) {
     const session = consoleAt(at);
     const before = session.fingerprint();
+    const { revision } = session;
     const prompt = session.prompt();
 
-    const output = session.typeLine(line);
+    const output = isWatched ? session.typeWatched(line) : session.typeLine(line);
+    const { isFromCopy } = output;
     const answer = {
       text: output.text,
       exitCode: output.exitCode,
       hasFailed: isWhole ? session.hasFailed() : output.exitCode !== 0,
       from: Number(output.fromNs),
-      to: Number(output.toNs),
+      to: Number(isFromCopy ? output.fromNs : output.toNs),
       request: output.request ?? null,
       path: output.path ?? null,
       content: output.content ?? null,
@@ -294,14 +321,22 @@ const questions: Questions = {
     output.free();
 
     const isTraced = session.fingerprint() !== before;
-    if (isTraced || answer.from !== answer.to) recomputeFrom(session.nowNs);
+    if (isTraced || answer.from !== answer.to || session.revision !== revision) recomputeFrom(session.nowNs);
     if (isTraced) source = null;
 
     // The page may show another moment first, and then needs a complete frame.
     forgetFrame();
     const after = frame();
     forgetFrame();
-    return { answer, isTraced, prompt, frame: after };
+    return { answer, isTraced, isFromCopy, effect: effectFrom(at), prompt, frame: after };
+  },
+
+  isChange(line, at) {
+    const copy = consoleAt(at).fork();
+    copy.typeLine(line).free();
+    const isChange = copy.revision !== openConsole().revision;
+    copy.free();
+    return isChange;
   },
 
   peek(line, at) {
@@ -333,7 +368,7 @@ const questions: Questions = {
     const isWritten = session.writeFile(name, text);
     recomputeFrom(session.nowNs);
     source = null;
-    return { ...frame(), isWritten };
+    return { isWritten, effect: effectFrom(at), frame: frame() };
   },
 
   complete(line, cursor) {
@@ -397,7 +432,8 @@ const questions: Questions = {
   setTexts: (yaml, texts) => setExperimentTexts(yaml, JSON.stringify(texts)),
   numbers: (yaml) => JSON.parse(variantNumbers(yaml)),
   setNumber: setVariantNumber,
-  lint: (name, files, testsFixes) => JSON.parse(lintStack(name, JSON.stringify(files), testsFixes)),
+  findStacks: (files) => JSON.parse(findStacks(JSON.stringify(files))),
+  lint: (files, testsFixes) => JSON.parse(lintStack("", JSON.stringify(files), testsFixes)),
   decodeFile: (bytes) => JSON.parse(decodeFile(bytes)),
   // The core refuses half of a surrogate pair, which a text that was cut off can end with.
   secretNames: (texts) => JSON.parse(secretNames(JSON.stringify(texts.map((text) => text.replace(/\p{Cs}/gu, ""))))),

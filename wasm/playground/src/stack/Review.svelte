@@ -1,8 +1,9 @@
 <script lang="ts">
   /** The user's stack file in the place of the picture, and in the sheet its mistakes or what failures do to it. */
   import { onMount, tick, untrack } from "svelte";
-  import type { FindingView } from "../core";
+  import type { FindingView, ReportView } from "../core";
   import { create, type Handle } from "../sheet/files/editor";
+  import { withEndsOf, withPlainEnds } from "../sheet/files/line-ends";
   import type { Named } from "../works/files";
   import { t, words } from "../messages";
   import { hasCode } from "../messages/code";
@@ -10,12 +11,14 @@
   import Prose from "../widgets/Prose.svelte";
   import type { Player } from "../simulation/player.svelte";
   import { saveText } from "../works/save";
+  import { texts as common } from "../works/texts";
   import Findings from "../search/Findings.svelte";
   import Gaps from "../search/Gaps.svelte";
   import { texts } from "../search/texts";
   import { showChanged } from "./changed";
   import { StackCheck } from "./check.svelte";
   import { diff } from "./diff";
+  import { withPreparation } from "./preparation";
   import Remarks from "../sheet/services/Remarks.svelte";
   import Diff from "./Diff.svelte";
   import Fix from "./Fix.svelte";
@@ -76,13 +79,12 @@
 
   function startCheck(files: Named[]): StackCheck {
     const isNew = stack.deployed !== files;
-    // A file that docker refuses is saved, too.
-    if (isNew) player.changes += 1;
-
-    return new StackCheck(files, (yaml) => {
+    const started = new StackCheck(files, (yaml) => {
       stack.deployed = files;
+      stack.title = started.title;
       if (isNew) void play(yaml).then(() => (player.changes += 1));
     });
+    return started;
   }
 
   $effect(() => {
@@ -111,13 +113,12 @@
 
   onMount(() => player.clock.pause());
 
-  /** The editor knows only one kind of line end. */
-  const isShown = (text: string) => text === file.text.replace(/\r\n?/g, "\n");
+  const isShown = (text: string) => text === withPlainEnds(file.text);
   const save = () => saveText(name.replace(/^.*\//, ""), file.text);
 
   function edit(host: HTMLElement) {
     const change = (text: string) => {
-      if (!isShown(text)) stack.write([{ name, text }]);
+      if (!isShown(text)) stack.write([{ name, text: withEndsOf(file.text, text) }]);
     };
     editor = create(host, { text: file.text, label: name, change, play: save, hasMarks: true });
   }
@@ -179,9 +180,12 @@
     );
   }
 
-  async function apply({ fixed_files: fixed, finding }: FindingView) {
+  async function apply({ fixed_files: edited, finding }: FindingView) {
     const before = stack.files;
-    preparation = finding.review?.change?.preparation ?? preparation;
+    const command = finding.review?.change?.preparation;
+    const fixed = command ? withPreparation(before, edited, command) : edited;
+    if (command && fixed !== edited) preparation = command;
+
     stack.write(Object.entries(fixed).map(([name, text]) => ({ name, text })));
     applied = { before, after: stack.files, fixed };
 
@@ -192,6 +196,13 @@
     await tick();
     const lines = diff(old.text, file.text).flatMap(({ sign, line }) => (sign === " " ? [] : line));
     if (editorHost) showChanged(editorHost, lines);
+  }
+
+  /** Returns the services whose image is known to exit, although the table has a run in which they start. */
+  function unstarted({ findings, table }: ReportView): string[] {
+    const exiting = findings.flatMap(({ finding }) => (finding.kind === "exits" ? [finding.review?.service] : []));
+    const rows = table?.rows.filter(({ cells }) => cells.every(({ harm }) => harm !== "never-starts")) ?? [];
+    return rows.map(({ service }) => service).filter((service) => exiting.includes(service));
   }
 
   function reveal(fileName: string, line: number) {
@@ -238,8 +249,7 @@
           <p>{texts.applied}</p>
           <Diff files={applied.before} fixed={applied.fixed} />
         </div>{/if}
-      <!-- A fix of `lint` has the command in a comment. -->
-      {#if preparation && !file.text.includes(preparation)}<p>
+      {#if preparation}<p>
           {texts.preparation} <code class="mono">{preparation}</code>
         </p>
         <p><Prose text={texts.firstDeployment} /></p>{/if}
@@ -255,6 +265,7 @@
           {#each shown.report.verdict.not_simulated as text, index (index)}<p class="mistake" lang="en">
               {text}
             </p>{/each}
+          {#each unstarted(shown.report) as service (service)}<p class="mistake">{common.doesNotRun(service)}</p>{/each}
           <Findings report={shown.report} {watch} {remedy} />
           <Gaps verdict={shown.report.verdict} isStack />
         {:else if pane === "search" && isBusy}<p class="muted">{texts.about}</p>{/if}

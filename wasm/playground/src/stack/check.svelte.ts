@@ -1,11 +1,22 @@
 /** One check of stack files, in a worker of its own. It lints them at once, and tries failures when it is asked to. */
 import type { LintView, StackMistake } from "../core";
-import { deployLine, type Named } from "../works/files";
+import { asPairs, type Named } from "../works/files";
+import { NO_CLUSTER } from "../examples/scenarios";
 import { t } from "../messages";
-import type { RankedReport } from "../simulation/protocol";
+import type { FoundStack, RankedReport } from "../simulation/protocol";
 import { Sim } from "../simulation/sim";
 
+/** So many services are named in a title. */
+const NAMED_COUNT_MAX = 3;
+
+function titleOf({ name, services }: FoundStack): string {
+  const named = services.length > NAMED_COUNT_MAX ? [...services.slice(0, NAMED_COUNT_MAX), "…"] : services;
+  return named.length > 0 ? `Stack ${name} (${named.join(", ")})` : `Stack ${name}`;
+}
+
 export class StackCheck {
+  /** The names of the stacks and of their first services. */
+  title = "";
   count = $state(0);
   played = $state(0);
   lint = $state.raw<LintView | null>(null);
@@ -27,12 +38,12 @@ export class StackCheck {
     (why) => this.#refuse({ text: why || t.crashed, line: null }),
   );
 
-  /** `ondeploy` gets the scenario that deploys the files. */
+  /** `ondeploy` gets the scenario that deploys the files, or one without them if they are refused. */
   constructor(
     readonly files: Named[],
-    ondeploy: (yaml: string) => void,
+    private ondeploy: (yaml: string) => void,
   ) {
-    this.#attempt(this.#lint(ondeploy));
+    this.#attempt(this.#lint());
   }
 
   /** Begins the search, unless that has happened. The files must be linted. */
@@ -49,21 +60,23 @@ export class StackCheck {
     });
   }
 
-  async #lint(ondeploy: (yaml: string) => void) {
+  async #lint() {
     const sim = this.#sim;
-    const name = deployLine(this.files)?.select ?? "app";
-    const files = this.files.map((file): [string, string] => [file.name, file.text]);
+    const files = asPairs(this.files);
     await sim.complete();
 
-    // The findings are shown at once, and again when their fixes are tested.
-    this.lint = await sim.ask("lint", name, files, false);
-    if (!this.lint.verdict.passes) this.lint = await sim.ask("lint", name, files, true);
+    const stacks = await sim.ask("findStacks", files);
+    this.title = stacks.map(titleOf).join(", ");
 
-    const begun = await sim.ask("searchStack", name, files);
+    // The findings are shown at once, and again when their fixes are tested.
+    this.lint = await sim.ask("lint", files, false);
+    if (!this.lint.verdict.passes) this.lint = await sim.ask("lint", files, true);
+
+    const begun = await sim.ask("searchStack", files);
     if ("text" in begun) return this.#refuse(begun);
 
     this.baseline = begun.yaml;
-    ondeploy(begun.yaml);
+    this.ondeploy(begun.yaml);
     this.isLinted = true;
   }
 
@@ -88,6 +101,8 @@ export class StackCheck {
   }
 
   #refuse(mistake: StackMistake) {
+    // The cluster of an earlier text would be saved and shared with this one.
+    if (!this.baseline) this.ondeploy(NO_CLUSTER);
     this.mistake = mistake;
     this.isLinted = true;
     this.isSearched = true;

@@ -1,4 +1,4 @@
-/** The user's stack files while they are reviewed. The first is a stack file. */
+/** The user's stack files while they are reviewed. The core finds the stacks among them. */
 import type { Named } from "../works/files";
 
 export class OwnStack {
@@ -8,7 +8,16 @@ export class OwnStack {
   /** Whether the cluster is in view, in place of the files. A link opens with the same view. */
   showsCluster: boolean;
 
-  constructor(files: Named[], isDeployed: boolean, showsCluster = false) {
+  /** The names of the stacks and their services, once the core has read them. */
+  title = $state("");
+
+  /** `onedit` is called before the files change. */
+  constructor(
+    files: Named[],
+    isDeployed: boolean,
+    showsCluster: boolean,
+    private onedit: () => void,
+  ) {
     this.files = files;
     this.deployed = isDeployed ? files : null;
     this.showsCluster = showsCluster;
@@ -16,6 +25,7 @@ export class OwnStack {
 
   /** Adds files, in place of those with the same names. */
   write(written: Named[]) {
+    this.onedit();
     const byName = new Map([...this.files, ...written].map((file) => [file.name, file]));
     this.files = [...byName.values()];
   }

@@ -1,5 +1,5 @@
 /**
- * Edits that are not saved or run yet: of a file under `/NAME`, of a scenario under `#DIGEST`. They belong to the
+ * Edits that are not saved or run yet: of a file under `@MACHINE/NAME`, of a scenario under `#DIGEST`. They belong to the
  * browser's tab, and outlast its reload.
  */
 import { isLocalFile } from "./local-file";
@@ -26,6 +26,15 @@ const storable = storedDrafts();
 
 // Closing the tab would end them, and so would a reload if the store is full.
 guard(() => Object.keys(drafts).length > 0);
+
+/** Returns the key for the draft of a file. Earlier releases stored no machine, and such a draft is shown at each. */
+export const fileKey = (machine: string, name: string) => (`/${name}` in drafts ? `/${name}` : `@${machine}/${name}`);
+
+/** Returns the names of the files that have a draft at a machine. */
+export const draftedFiles = (machine: string) =>
+  Object.keys(drafts)
+    .filter((key) => key.startsWith("/") || key.startsWith(`@${machine}/`))
+    .map((key) => key.slice(key.indexOf("/") + 1));
 
 /** Keeps a draft, or forgets it if the text is null. */
 export function keepDraft(key: string, text: string | null) {

@@ -8,14 +8,24 @@ export interface Named {
 /** Whether a text begins as YAML does, unlike a command that writes such a file. */
 function isYaml(text: string): boolean {
   const firstContentLine = /^(?![ \t]*(#|---|%|$)).*/m.exec(text)?.[0] ?? "";
-  return /^["']?[\w.-]+["']?:(\s|$)/.test(firstContentLine);
+  return /^\s*["']?[\w.-]+["']?:(\s|$)/.test(firstContentLine);
 }
+
+/** Whether a text has one of some keys at its top level. All of a copied text may be indented. */
+function hasKey(text: string, keys: string): boolean {
+  const indent = /^[ \t]*(?=[\w"'])/m.exec(text)?.[0] ?? "";
+  return new RegExp(`^(${indent})?["']?(${keys})["']?:`, "m").test(text);
+}
+
+export const asPairs = (files: Named[]) => files.map(({ name, text }): [string, string] => [name, text]);
 
 /** Whether a text is a scenario, and not a stack file, whose `version` is another one. */
 export const isScenario = (text: string) =>
-  isYaml(text) && /^["']?(version|cluster|steps)["']?:/m.test(text) && !/^(services|kind):/m.test(text);
+  isYaml(text) && hasKey(text, "version|cluster|steps") && !hasKey(text, "kind") && !isStack(text);
 
-export const isStack = (text: string) => isYaml(text) && /^services:/m.test(text);
+/** Whether a text is meant as a stack file, even if a mistake hides its services. */
+export const isStack = (text: string) =>
+  isYaml(text) && (hasKey(text, "services") || (/^\s+image:/m.test(text) && !hasKey(text, "cluster|steps|kind|jobs")));
 
 /** Whether a text is what `docker inspect` or `docker info` prints as JSON, and not a command that holds such a text. */
 export function isInspected(text: string): boolean {

@@ -2,13 +2,23 @@
  * Takes what is dropped, pasted or chosen: a scenario is opened, the output of `docker inspect` is imported, and other
  * files are written to the node of the console.
  */
-import { alert, withdraw } from "../frame/alerts.svelte";
+import { alert, show, withdraw } from "../frame/alerts.svelte";
 import { importCluster } from "../cluster/import";
 import { offerPlan, runningStack } from "../cluster/plan";
-import { deployLine, freeName, isFile, isInspected, isMarkdown, isScenario, isStack, type Named } from "./files";
+import {
+  asPairs,
+  deployLine,
+  freeName,
+  isFile,
+  isInspected,
+  isMarkdown,
+  isScenario,
+  isStack,
+  type Named,
+} from "./files";
 import { isEmbedded } from "../frame/preferences.svelte";
 import type { Player } from "../simulation/player.svelte";
-import { first } from "../examples/scenarios";
+import { first, NO_CLUSTER } from "../examples/scenarios";
 import type { OwnStack } from "../stack/own.svelte";
 import { readFiles, type FileOrFolder } from "./read-files";
 import { texts } from "./texts";
@@ -36,6 +46,8 @@ export interface Page {
 
 /** How many refused files are named. */
 const NAMED_MAX = 5;
+/** A stack is named after its file. */
+const PASTED_STACK = "app.yml";
 
 /** Opens a scenario as a new work. False if it has mistakes: what is open then stays. */
 export const open = (player: Player, yaml: string, leave: () => Promise<void>, at = 0) =>
@@ -64,6 +76,7 @@ function pastedName(text: string): string {
   return isScenario(text) ? "scenario.yaml" : "pasted.json";
 }
 
+const isEmptyList = (text: string) => /^\s*\[\s*\]\s*$/.test(text);
 const isTopLevel = ({ name }: Named) => !name.includes("/");
 const isTopLevelStack = (file: Named) => isTopLevel(file) && isStack(file.text);
 
@@ -95,7 +108,7 @@ function sortFiles(files: Named[]): SortedFiles {
 }
 
 /** Whether the files belong to a stack on a cluster of its own, and not to the open cluster. */
-function isForReview(player: Player, { markdown, inspected, scenario, others }: SortedFiles, page: Page): boolean {
+function isForReview(player: Player, { markdown, inspected, scenario }: SortedFiles, hasStack: boolean, page: Page) {
   const bringsCluster = scenario || markdown || inspected.length > 0;
   if (bringsCluster || isEmbedded || player.experiment) return false;
   if (page.stack) return true;
@@ -103,16 +116,37 @@ function isForReview(player: Player, { markdown, inspected, scenario, others }: 
   // The frame lags behind a line that has just been typed.
   const latest = player.terminal.log.at(-1) ?? player.history;
   // The demo has its own images and ports. A stack goes to it only if the user has prepared it, as with a secret.
-  const isUntouchedDemo = page.isFirstPage || (player.yaml === first.yaml && !latest?.undoCount);
-  return isUntouchedDemo && others.some(isTopLevelStack);
+  const isUnprepared = [first.yaml, NO_CLUSTER].includes(player.yaml) && !latest?.undoCount;
+  return hasStack && (page.isFirstPage || isUnprepared);
 }
 
-async function review(files: Named[], page: Page) {
-  const stacks = files.filter(isTopLevelStack);
-  const companions = files.filter((file) => !stacks.includes(file));
+/** Returns the stack files among some, in the order in which the core deploys them. */
+async function stackFilesAmong(player: Player, files: Named[], refusals: string[]): Promise<Named[]> {
+  try {
+    const stacks = files.length > 0 ? await player.sim.ask("findStacks", asPairs(files)) : [];
+    const names = stacks.flatMap((stack) => stack.files);
+    if (names.length > 0) return names.flatMap((name) => files.find((file) => file.name === name) ?? []);
+  } catch (why) {
+    refusals.push(why instanceof Error ? why.message : String(why));
+  }
 
-  if (stacks.length > 0) await page.review([...stacks, ...companions]);
-  else page.stack?.write(files);
+  // Docker's error names the mistake that hides the services of such a file.
+  return files.filter(isTopLevelStack);
+}
+
+/** Whether files that were dropped only add to the open stacks, as an override or a secret does. */
+async function completes(player: Player, { files: open }: OwnStack, added: Named[]): Promise<boolean> {
+  if (added.some(({ name }) => open.some((file) => file.name === name))) return false;
+
+  const count = async (files: Named[]) => (await player.sim.ask("findStacks", asPairs(files)).catch(() => [])).length;
+  const openCount = await count(open);
+  return openCount > 0 && openCount === (await count([...open, ...added]));
+}
+
+async function review(player: Player, files: Named[], stackFiles: Named[], page: Page) {
+  const { stack } = page;
+  if (stack && (stackFiles.length === 0 || (await completes(player, stack, files)))) stack.write(files);
+  else await page.review([...new Set([...stackFiles, ...files])]);
 }
 
 /** Writes files to the node of the console, and returns those that it has taken. */
@@ -129,6 +163,14 @@ async function offerDeployment(player: Player, stacks: Named[], page: Page) {
   const line = deployLine(stacks, await runningStack(player.active, stacks));
   if (line) page.prefill(line.text, line.select);
   offerPlan(player.active, stacks, page.prefill);
+}
+
+function reportWritten({ active }: Player, files: Named[]) {
+  const text = texts.onlyWritten(
+    files.map(({ name }) => name),
+    active.machine,
+  );
+  if (files.length > 0) show({ about: "files", text, choices: [], isNews: true, details: [] });
 }
 
 function reportRefusals(refusals: string[]) {
@@ -150,7 +192,11 @@ export async function take(player: Player, brought: Brought, page: Page) {
   const files = isText
     ? [{ name: freeName(pastedName(brought), existingFiles), text: brought }]
     : await readFiles(brought, refusals, player.sim);
-  const sorted = sortFiles(files);
+  if (files.length === 0 && refusals.length === 0) refusals.push(texts.noFiles);
+
+  const emptyLists = files.length === 1 ? files.filter(({ text }) => isEmptyList(text)) : [];
+  refusals.push(...emptyLists.map(({ name }) => texts.noObjects(name)));
+  const sorted = sortFiles(files.filter((file) => !emptyLists.includes(file)));
 
   // What brings a cluster comes first, so that the other files are written to that cluster.
   const { markdown, inspected, scenario, others } = sorted;
@@ -158,12 +204,16 @@ export async function take(player: Player, brought: Brought, page: Page) {
   if (inspected.length > 0) await importCluster(player, inspected, (yaml) => openOrEdit(player, yaml, page));
   if (scenario && !(await openOrEdit(player, scenario.text, page))) refusals.push(texts.notOpened(scenario.name));
 
-  if (isForReview(player, sorted, page)) {
-    await review(others, page);
-  } else {
+  const stackFiles = await stackFilesAmong(player, others, refusals);
+  if (!isForReview(player, sorted, stackFiles.length > 0, page)) {
     const written = await writeFiles(player, others, refusals);
-    const stacks = written.filter(isTopLevelStack);
+    const stacks = stackFiles.filter((file) => written.includes(file));
     if (stacks.length > 0 && !scenario && !markdown) await offerDeployment(player, stacks, page);
+    if (stacks.length === 0 && written.length === files.length) reportWritten(player, written);
+  } else if (isText) {
+    await page.review([{ name: PASTED_STACK, text: brought }]);
+  } else {
+    await review(player, others, stackFiles, page);
   }
 
   reportRefusals(refusals);

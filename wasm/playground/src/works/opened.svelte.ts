@@ -8,7 +8,7 @@ import { isReading, openPage, unread } from "../pages/open";
 import { TOUR, type Reader, type Reading } from "../pages/reader.svelte";
 import type { Shared } from "./share";
 import type { Player } from "../simulation/player.svelte";
-import { address, first, load, OWN, PAGE, wanted } from "../examples/scenarios";
+import { address, first, load, NO_CLUSTER, OWN, PAGE, wanted } from "../examples/scenarios";
 import { settled } from "../simulation/sim";
 import { areFiles, OwnStack } from "../stack/own.svelte";
 import type { Named } from "./files";
@@ -40,11 +40,6 @@ const workEntry = (id: number): Entry => ({ work: id, isInTab: tabWorks.has(id) 
 /** Whether a reload has discarded the latest state of an entry's work. */
 const isLost = ({ work, isInTab }: Entry) => isInTab && work !== undefined && !tabWorks.has(work);
 
-async function explainLoss() {
-  const [{ alert }, { texts }] = await Promise.all([import("../frame/alerts.svelte"), import("./texts")]);
-  alert("lost-work", texts.lostWithTab);
-}
-
 /** Identifies the present entry of the browser's history. */
 const entryName = () => `${entry()?.work ?? ""}${location.hash}`;
 
@@ -68,8 +63,10 @@ export class Opened {
   #reader = $state.raw<Reader | null>(null);
   /** The work that is being changed; null before the first change. */
   #workId: number | null = null;
-  /** The scenario of that work when this tab last read or wrote it. */
-  #storedYaml: string | null = null;
+  /** That work as this tab has last read or written it. */
+  #stored: Work | null = null;
+  /** Takes back the message about an address that leads nowhere. */
+  #withdrawMessage: (() => void) | null = null;
   #isUnsaved = false;
   /** The saves that are on their way, one after the other. */
   #saving: Promise<void> | null = null;
@@ -100,7 +97,21 @@ export class Opened {
   }
 
   get title(): string {
-    return this.reader?.page.title || (this.#player.title ?? "");
+    return this.works.find(({ id }) => OWN + id === this.name)?.name ?? this.#givenTitle;
+  }
+
+  get #givenTitle(): string {
+    const { experiment, title = "" } = this.#player;
+    return this.reader?.page.title || (!experiment && this.stack?.title) || (title ?? "");
+  }
+
+  /** Reads the works again. If the open one was deleted, its next change begins another. */
+  refreshWorks() {
+    this.works = works();
+    if (this.name === OWN + this.#workId && !this.works.some(({ id }) => id === this.#workId)) {
+      this.#workId = null;
+      this.name = OWN;
+    }
   }
 
   /** Opens a page of the user as a new work. False if it has mistakes. */
@@ -129,15 +140,29 @@ export class Opened {
   /** Opens stack files as a new work. */
   async review(files: Named[]) {
     await this.part(true);
-    this.stack = new OwnStack(files, false);
+    // The cluster of the earlier work must not be saved or shared with these files.
+    await this.#player.open(NO_CLUSTER);
+    this.stack = this.#ownStack(files, false);
     this.name = OWN;
+    this.#player.changes += 1;
+  }
+
+  #ownStack(files: Named[], isDeployed: boolean, showsCluster = false): OwnStack {
+    const stack = new OwnStack(files, isDeployed, showsCluster, () => {
+      // An edit gives the stack a fresh cluster, so what was typed in this one stays in a work of its own.
+      const hasTyped = stack.deployed === stack.files && this.#player.terminal.log.at(-1)?.undoCount;
+      if (hasTyped) this.#workId = null;
+      this.#player.changes += 1;
+    });
+    return stack;
   }
 
   /** Opens a link or a work, with its page if it has one. Without a moment, it begins to play. */
-  async #openShared({ yaml, page, stack, showsCluster }: Shared, at?: number): Promise<boolean> {
-    this.stack = areFiles(stack) ? new OwnStack(stack, true, showsCluster === true) : null;
+  async #openShared({ yaml, page, stack, showsCluster }: Shared, at?: number, session?: unknown): Promise<boolean> {
+    this.stack = areFiles(stack) ? this.#ownStack(stack, true, showsCluster === true) : null;
     this.#reader = null;
     if (isReading(page) && (await this.#openReading(page, at))) return true;
+    if (session && (await (await import("./session")).resume(this.#player, session, at ?? 0))) return true;
 
     const isOpen = await this.#player.open(yaml, at);
     if (isOpen && at === undefined) this.#player.begin();
@@ -171,7 +196,7 @@ export class Opened {
     addEventListener("popstate", follow);
 
     addEventListener("pagehide", () => keepMoment(entryName(), this.#player.now));
-    addEventListener("storage", () => (this.works = works()));
+    addEventListener("storage", () => this.refreshWorks());
     addEventListener("beforeunload", (event) => {
       // A lesson is saved as the page is left, but a local file has no time then to check its new lines.
       const isSavedOnLeaving = this.course?.current && !isLocalFile;
@@ -183,6 +208,7 @@ export class Opened {
   async #followAddress() {
     // The browser is at another entry already, whose address must stay.
     await this.save(false);
+    this.#withdrawMessage?.();
 
     const visited = { ...entry() };
     const leftAt = takeMoment(entryName());
@@ -197,7 +223,7 @@ export class Opened {
       const questionId = this.#player.experiment ? this.#workId : null;
       await this.#openEntry(visited, destination, link);
       if (questionId !== null && !link && !this.#player.experiment) this.#setAbandoned(questionId, true);
-      if (isLost(visited)) await explainLoss();
+      if (isLost(visited)) (await import("./unopened")).explainLoss();
 
       // Back leads here, even after later changes.
       if (location.hash === "") {
@@ -246,8 +272,21 @@ export class Opened {
       return;
     }
 
+    if (fragment && !/^lessons(=|$)/.test(fragment)) return this.#openNothing(fragment, link);
     if (latest && !isLost(visited) && (await this.#restore(latest, visited.at))) return;
     await this.#openByName(frontPage(), visited.at);
+  }
+
+  /** Says why an address leads nowhere. Another scenario would be taken for what the address names. */
+  async #openNothing(fragment: string, link: Shared | null) {
+    const { diagnostics } = this.#player;
+    this.#closeDocuments();
+    this.#workId = null;
+    this.name = OWN;
+    this.before = null;
+    this.#player.isPlaying = false;
+    await this.#player.open(NO_CLUSTER);
+    this.#withdrawMessage = (await import("./unopened")).explainAddress(fragment, link && diagnostics);
   }
 
   /** Opens the list of lessons. */
@@ -322,6 +361,7 @@ export class Opened {
   async #openByName(name: string, at?: number): Promise<boolean> {
     await this.save();
     this.course?.leave();
+    this.#withdrawMessage?.();
 
     const work = this.works.find((candidate) => OWN + candidate.id === name);
     if (work) return this.#restore(work, at);
@@ -351,11 +391,11 @@ export class Opened {
 
   async #restore(work: Work, at = work.at): Promise<boolean> {
     this.#player.isPlaying = false;
-    if (!(await this.#openShared(work, at))) return false;
+    if (!(await this.#openShared(work, at, work.session))) return false;
 
     if (work.isAbandoned) this.#setAbandoned(work.id, false);
     this.#workId = work.id;
-    this.#storedYaml = work.yaml;
+    this.#stored = work;
     this.name = OWN + work.id;
     return true;
   }
@@ -388,24 +428,27 @@ export class Opened {
 
     // Writing a scenario needs the second half of the core.
     const [{ keep }] = await Promise.all([import("./keep"), settled]);
+    const { yaml, experiment, terminal } = this.#player;
+    const hasSession = !experiment && !this.reader && terminal.log.length > 0;
     const work: Work = {
       id,
-      title: this.title || t.untitled,
+      title: this.#givenTitle || t.untitled,
+      session: hasSession ? { yaml, log: terminal.log } : undefined,
       at: this.#player.now,
       page: this.reader?.reading,
       stack: this.stack?.files,
       yaml: await this.#player.file(),
     };
 
-    await keep(work, this.#storedYaml, (kept) => {
+    await keep(work, this.#stored, (kept) => {
       this.works = works();
       if (this.#workId !== id) return;
 
       this.#workId = kept.id;
-      this.#storedYaml = kept.yaml;
+      this.#stored = kept;
       this.name = OWN + kept.id;
 
-      const isEntryCurrent = entry()?.work === kept.id && entry()?.isInTab === tabWorks.has(kept.id);
+      const isEntryCurrent = !location.hash && entry()?.work === kept.id && entry()?.isInTab === tabWorks.has(kept.id);
       // A link that was opened meanwhile must keep its address.
       if (entryName() === entryAtStart && !isEntryCurrent) {
         history.replaceState(workEntry(kept.id), "", address(this.name));

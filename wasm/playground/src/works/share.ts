@@ -55,12 +55,16 @@ export async function pack({ yaml, at, page, stack, showsCluster }: Shared): Pro
   return VERSION + toBase64Url(new Uint8Array(await compressed.arrayBuffer()));
 }
 
+/** Whether a fragment begins as a link of ours does. */
+export const isLink = (fragment: string) => fragment.startsWith(VERSION);
+
 /** Returns what a fragment holds, or null if it is no link of ours. */
 export async function unpack(fragment: string): Promise<Shared | null> {
-  if (!fragment.startsWith(VERSION)) return null;
+  if (!isLink(fragment)) return null;
 
   try {
-    const compressed = fromBase64Url(fragment.slice(VERSION.length));
+    // A link that is copied from a sentence often brings the marks that follow it.
+    const compressed = fromBase64Url(fragment.slice(VERSION.length).replace(/[).,;:!?\]]+$/, ""));
     const json = await transform(compressed, new DecompressionStream("deflate-raw"));
     const [yaml, at, page, stack, showsCluster] = JSON.parse(await json.text()) as unknown[];
     return typeof yaml === "string" && typeof at === "number" ? { yaml, at, page, stack, showsCluster } : null;

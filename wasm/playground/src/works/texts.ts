@@ -31,7 +31,15 @@ const en = {
     `${file} was not read: line ${line} is not text in ${encoding}. Save the file as UTF-8.`,
   notOpened: (file: string) => `${file} was not opened: the scenario has errors.`,
   notWritten: (file: string) => `${file} cannot be written on this node.`,
+  noFiles: "Nothing was opened, because the folder has no files.",
+  onlyWritten: (files: string[], node: string) =>
+    `There is no stack file, scenario, page or output of \`docker inspect\` here, so these files were only written to ${node}: ${shortList(files)}.`,
+  noObjects: (file: string) =>
+    `${file} was not imported, because its list is empty. \`docker inspect\` has found no objects.`,
   moreRefused: (count: number) => `${count} more were left out.`,
+
+  doesNotRun: (service: string) =>
+    `${service} does not run, even if nothing fails. The table shows it as if it started.`,
 
   editorLoading: "Loading the editor…",
   apply: "Run",
@@ -48,6 +56,18 @@ const en = {
   strayEdit: "An edit of another scenario was never run.",
   bringBack: "Bring it back",
   discardIt: "Discard it",
+
+  linkDamaged:
+    "This link cannot be opened, because it is incomplete or damaged. Some programs cut long links off, so ask for the whole link or for the file.",
+  linkRefused: "This link cannot be opened, because its scenario has errors.",
+  noSuchAddress: (name: string) =>
+    `There is no example, page or lesson at “#${name}”. The list under the title has the examples.`,
+
+  noWorks: "Whatever you type, paste or change is kept here.",
+  aboutWorks: "Type into a name to change it. A deleted work can be brought back until you close this list.",
+  workName: "The name of the work",
+  openWork: "Open",
+  deleteWork: "Delete",
 
   notKept: "Your latest work is not saved: the browser's storage is full or turned off.",
   saveToFile: "Save it to a file",
@@ -105,7 +125,14 @@ export const ko: typeof en = {
     `${file}: ${line}번째 줄이 ${encoding} 텍스트가 아니어서 읽지 않았습니다. UTF-8로 저장하세요.`,
   notOpened: (file) => `${file}: 시나리오에 오류가 있어 열지 않았습니다.`,
   notWritten: (file) => `${file}: 이 노드에 쓸 수 없습니다.`,
+  noFiles: "폴더에 파일이 없어 아무것도 열지 않았습니다.",
+  onlyWritten: (files, node) =>
+    `스택 파일, 시나리오, 문서, \`docker inspect\` 출력이 없어서 다음 파일을 ${node}에 쓰기만 했습니다: ${shortList(files)}.`,
+  noObjects: (file) =>
+    `${file}: 목록이 비어 있어 가져오지 않았습니다. \`docker inspect\`가 아무 객체도 찾지 못했습니다.`,
   moreRefused: (count) => `그 밖에 ${count}개가 빠졌습니다.`,
+
+  doesNotRun: (service) => `${service}: 장애가 없어도 실행되지 않습니다. 표는 시작했다고 가정한 결과입니다.`,
 
   editorLoading: "편집기를 불러오는 중…",
   apply: "실행하기",
@@ -122,6 +149,17 @@ export const ko: typeof en = {
   strayEdit: "다른 시나리오에 실행하지 않은 편집 내용이 있습니다.",
   bringBack: "불러오기",
   discardIt: "버리기",
+
+  linkDamaged:
+    "링크가 잘렸거나 손상되어 열 수 없습니다. 긴 링크를 자르는 프로그램도 있으니, 전체 링크나 파일을 다시 받으세요.",
+  linkRefused: "링크의 시나리오에 오류가 있어 열 수 없습니다.",
+  noSuchAddress: (name) => `‘#${name}’에 해당하는 예제, 문서, 레슨이 없습니다. 예제는 제목 아래 목록에 있습니다.`,
+
+  noWorks: "입력하거나 붙여 넣거나 바꾼 내용이 여기에 보관됩니다.",
+  aboutWorks: "이름 칸에 입력하면 이름이 바뀝니다. 삭제한 작업은 이 목록을 닫기 전까지 되살릴 수 있습니다.",
+  workName: "작업 이름",
+  openWork: "열기",
+  deleteWork: "삭제",
 
   notKept: "브라우저 저장 공간이 가득 찼거나 꺼져 있어 최근 작업을 저장하지 못했습니다.",
   saveToFile: "파일로 저장",

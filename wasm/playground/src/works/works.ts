@@ -4,12 +4,23 @@
  */
 import { digest } from "./digest";
 import { isLocalFile } from "./local-file";
+import type { Typed } from "../simulation/terminal.svelte";
 import type { Shared } from "./share";
+
+/** A scenario as it was opened, and everything that was typed in it. */
+export interface Session {
+  yaml: string;
+  log: Typed[];
+}
 
 export interface Work extends Shared {
   /** When it was begun, which also names it. */
   id: number;
   title: string;
+  /** What the user has called it, in place of its title. */
+  name?: string | undefined;
+  /** How `yaml` came about: a `Session`. No link has it, since it holds what was undone. */
+  session?: unknown;
   /** Whether it is a question that the user has gone back from. A new visit does not begin with it. */
   isAbandoned?: boolean;
 }

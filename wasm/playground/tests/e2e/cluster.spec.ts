@@ -54,6 +54,10 @@ test("services and nodes can be pasted one after the other, with their prompts",
   await page.getByRole("button", { name: "Open a redacted copy" }).click();
   await expect(news(page, "Imported 6 nodes")).not.toContainText("DB_PASSWORD");
   await expect(page.getByText("shop_web", { exact: true })).toHaveCount(0);
+  await expect(page).toHaveTitle(/redacted/);
+  await page.getByRole("button", { name: "Share" }).click();
+  await copiedLink(page);
+  await expect(page.locator(".share").getByRole("note")).toHaveCount(0);
 });
 
 test("a file of Windows PowerShell is imported", async ({ page }) => {

@@ -194,12 +194,13 @@ test("a dropped cluster is opened, and is what Break it judges", async ({ page }
   await expect(page.getByRole("dialog")).not.toContainText("web-alb");
 });
 
-test("a folder is dropped, entered and edited", async ({ page }, info) => {
+test("a folder is dropped on a prepared swarm, entered and edited", async ({ page }, info) => {
   const folder = info.outputPath("course");
   mkdirSync(`${folder}/one`, { recursive: true });
   writeFileSync(`${folder}/one/stack.yml`, "services:\n  web: {image: nginx}\n");
   // The scenario's own line still waits then, and returns between the next two.
   await open(page, "#playground@3");
+  await type(page, "docker network create -d overlay mine");
   await dropFolder(page, folder);
   await expect(fileTab(page, "course/one/stack.yml")).toBeAttached();
   await type(page, "cd course/one");

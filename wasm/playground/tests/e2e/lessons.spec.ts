@@ -1,7 +1,7 @@
 /** The course, as a learner takes it. */
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
-import { line, open, state, type, violations, watch } from "./page";
+import { line, open, pause, seek, state, type, violations, watch } from "./page";
 
 watch(test);
 
@@ -94,7 +94,34 @@ test("a lesson goes on after a reload, with undo, and its hand-in names the help
   await expect(verdict(page)).toContainText("Solved");
   const file = page.waitForEvent("download");
   await page.getByRole("button", { name: "Save what I typed" }).click();
-  expect(readFileSync(await (await file).path(), "utf8")).toMatch(/hints_used: 1\s+solution_seen: true/);
+  const handIn = readFileSync(await (await file).path(), "utf8");
+  expect(handIn).toMatch(/hints_used: 1\s+solution_seen: true/);
+  expect(handIn).not.toMatch(/^ {2}(solution|also|hints):/m);
+});
+
+test("Solved follows the lines that are in effect, and the hand-in has them all", async ({ page }) => {
+  await begin(page, "first-service");
+  await type(page, "exercise");
+  await expect(terminal(page)).toContainText("replicas");
+  await type(page, "docker service create --name web --replicas 2 nginx");
+  await expect(verdict(page)).toContainText("Solved");
+  await type(page, "docker service scale web=4");
+  await expect(verdict(page)).toContainText("Not solved yet");
+  await type(page, "undo");
+  await expect(verdict(page)).toContainText("Solved");
+
+  await pause(page);
+  await seek(page, 0);
+  await type(page, "docker node ls");
+  await expect(verdict(page)).toContainText("Solved");
+  const file = page.waitForEvent("download");
+  await page.getByRole("button", { name: "Save what I typed" }).click();
+  const handIn = readFileSync(await (await file).path(), "utf8");
+  expect(handIn).toContain("run: docker service create --name web --replicas 2 nginx");
+  expect(handIn).not.toContain("web=4");
+
+  await type(page, "lessons");
+  await expect(page.getByRole("dialog")).toContainText("The first service");
 });
 
 test("a teacher makes a lesson from a swarm", async ({ page }) => {

@@ -216,22 +216,19 @@ test("the key of a lecture takes the first choice for a placeholder", async ({ p
   await expect(happened(page)).toContainText(`${node} was drained`);
 });
 
-test("a line lands within a running block, and the rest of the block still runs", async ({ page }) => {
+test("a line that is typed within a running block runs after the block", async ({ page }) => {
   await open(page);
   await drop(page, { "a.md": NOTES });
   await button(page, "Run").last().click();
   await expect(happened(page)).toContainText("An update of web-alb began");
   await halted(page);
-  const before = await moment(page);
   await button(page, "Console").click();
   for (let count = 1; count <= 2; count += 1) {
-    // A line plays on to the next stop. Another one that is typed just before that stop would begin only after it.
     await halted(page);
     await type(page, "docker service ps web-alb");
     await expect(page.getByRole("log").locator(".table")).toHaveCount(count);
   }
-  const typedAt = await page.locator(".typed", { hasText: "service ps" }).first().locator("span").getAttribute("title");
-  expect(parseFloat(typedAt ?? "")).toBeCloseTo(before / 1e9, 1);
+  await expect(page.getByRole("log")).toContainText(/converged.*scaled to 5.*service ps/s);
   await finish(page);
   await showSheet(page, "Services");
   await expect(page.getByText("5 of 5 running")).toBeVisible();

@@ -2,6 +2,7 @@
 import { expect, type Page, type TestType } from "@playwright/test";
 import axe from "axe-core";
 import { unpack, type Shared } from "../../src/works/share";
+import type { Work } from "../../src/works/works";
 
 /** Errors and warnings of the browser fail the test. */
 export function watch(test: TestType<{ page: Page }, object>) {
@@ -234,6 +235,14 @@ export async function takeStep(page: Page, label: string) {
   await main.click();
   await idle(page);
 }
+
+/** The works in the browser's storage. */
+export const storedWorks = (page: Page) =>
+  page.evaluate(() => JSON.parse(localStorage.getItem("swarmlab.works") ?? "[]") as Work[]);
+
+/** Waits until the browser would no longer ask before the page is left. */
+export const saved = (page: Page) =>
+  page.waitForFunction(() => dispatchEvent(new Event("beforeunload", { cancelable: true })));
 
 /** What the link holds that Share has copied. */
 export async function copiedLink(page: Page): Promise<Shared> {

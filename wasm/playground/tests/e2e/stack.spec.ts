@@ -10,7 +10,7 @@ test.use({ viewport: { width: 1280, height: 720 }, storageState: { cookies: [], 
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
 const checked = (page: Page) =>
   expect(page.locator(".review")).toHaveAttribute("aria-busy", "false", { timeout: 120_000 });
-const editor = (page: Page) => page.getByRole("textbox", { name: "compose.yml" });
+const editor = (page: Page) => page.getByRole("textbox", { name: "app.yml" });
 
 async function breakIt(page: Page) {
   await page.locator(".review").getByRole("button", { name: "Break it" }).click();

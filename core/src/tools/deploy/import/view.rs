@@ -44,9 +44,13 @@ impl ImportView {
             }
         }
 
-        let Some(scenario) = imported.scenario else {
+        let Some(mut scenario) = imported.scenario else {
             return view;
         };
+        // The playground lists the copy beside the import.
+        if redact && let Some(title) = &mut scenario.title {
+            title.push_str(", redacted");
+        }
         let summary = ImportSummary::of(&scenario);
         let yaml = if redact {
             scenario.to_yaml()

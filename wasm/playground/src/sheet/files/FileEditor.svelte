@@ -2,11 +2,12 @@
   /** The editor of a file at the node of the console. */
   import { untrack } from "svelte";
   import type { Player } from "../../simulation/player.svelte";
-  import type { Handle } from "./editor";
+  import type { Handle, ViCommand } from "./editor";
+  import { withEndsOf, withPlainEnds } from "./line-ends";
   import { alert, withdraw } from "../../frame/alerts.svelte";
   import { runningStack, showPlan } from "../../cluster/plan";
   import { texts as planTexts } from "../../cluster/texts";
-  import { drafts, keepDraft } from "../../works/drafts.svelte";
+  import { drafts, fileKey, keepDraft } from "../../works/drafts.svelte";
   import { deployLine, isStack } from "../../works/files";
   import { t } from "../../messages";
   import { filePath } from "../../console/paths";
@@ -24,12 +25,11 @@
   let host: HTMLElement | undefined = $state();
   let handle = $state.raw<Handle | null>(null);
   let savedText = $derived(player.terminal.files.find((file) => file.name === name)?.text);
-  let key = $derived(`/${name}`);
+  let key = $derived(fileKey(player.machine, name));
   let text = $derived(drafts[key] ?? savedText ?? "");
   let isChanged = $derived(text !== (savedText ?? ""));
 
-  /** The editor knows only one kind of line end. */
-  const isSameText = (a: string, b: string) => a.replace(/\r\n?/g, "\n") === b.replace(/\r\n?/g, "\n");
+  const isSameText = (a: string, b: string) => withPlainEnds(a) === withPlainEnds(b);
 
   $effect(() => {
     const element = host;
@@ -39,8 +39,9 @@
     void import("./editor").then(({ create }) => {
       if (isGone) return;
 
-      const change = (edited: string) => keepDraft(key, isSameText(edited, savedText ?? "") ? null : edited);
-      handle = create(element, { text, label: name, change, play: () => void save() });
+      const change = (edited: string) =>
+        keepDraft(key, isSameText(edited, savedText ?? "") ? null : withEndsOf(savedText ?? "", edited));
+      handle = create(element, { text, label: name, change, play: () => void save(), vi: obey });
       handle.focus();
     });
     return () => (isGone = true);
@@ -68,6 +69,13 @@
     withdraw("edit");
     if (drafts[file.key] === file.text) keepDraft(file.key, null);
     return true;
+  }
+
+  /** Carries out a command of vi. An edit that `:q` leaves behind stays as a draft. */
+  async function obey(command: ViCommand) {
+    if (command === "q!") keepDraft(key, null);
+    const isDone = command.startsWith("q") || (await save());
+    if (isDone && command !== "w") onclose();
   }
 
   async function deploy() {

@@ -4,7 +4,7 @@
   import { frame } from "../../frame/state.svelte";
   import { t } from "../../messages";
   import type { Player } from "../../simulation/player.svelte";
-  import { drafts } from "../../works/drafts.svelte";
+  import { draftedFiles } from "../../works/drafts.svelte";
   import Editor from "./Editor.svelte";
 
   interface Props {
@@ -20,10 +20,11 @@
   let { active } = $derived(player);
   let editor: Editor | undefined = $state();
 
+  let drafted = $derived(draftedFiles(active.machine));
+
   /** A file that is being edited has a tab before it is first saved. */
   let names = $derived.by(() => {
     const saved = active.terminal.files.map((file) => file.name);
-    const drafted = Object.keys(drafts).flatMap((key) => (key.startsWith("/") ? key.slice(1) : []));
     const opened = frame.file === null ? [] : [frame.file];
     return [...new Set([...saved, ...drafted, ...opened])];
   });
@@ -51,7 +52,7 @@
   {/if}
   {#each names as name (name)}
     <button role="tab" class="mono" aria-selected={shown === name} onclick={() => frame.edit(name)}>
-      {name}{`/${name}` in drafts ? " •" : ""}
+      {name}{drafted.includes(name) ? " •" : ""}
     </button>
   {/each}
 </div>
@@ -59,7 +60,7 @@
 {#each shown && frame.sheet === "file" ? [shown] : [] as name (name)}
   <section aria-label={name}>
     {#await import("./FileEditor.svelte") then { default: FileEditor }}
-      {#key active}<FileEditor player={active} {name} onclose={close} {prefill} />{/key}
+      {#key active}{#key active.machine}<FileEditor player={active} {name} onclose={close} {prefill} />{/key}{/key}
     {/await}
   </section>
 {/each}

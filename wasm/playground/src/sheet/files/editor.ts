@@ -14,6 +14,8 @@ import { tags } from "@lezer/highlight";
 import type { Diagnostic } from "../../simulation/protocol";
 import { completeScenario } from "./schema";
 
+export type ViCommand = "w" | "wq" | "wq!" | "x" | "q" | "q!";
+
 export interface Options {
   text: string;
   label: string;
@@ -23,6 +25,8 @@ export interface Options {
   hasMarks?: boolean;
   change: (yaml: string) => void;
   play: () => void;
+  /** Gets the commands with which a tutorial leaves vi. They are no part of the text. */
+  vi?: (command: ViCommand) => void;
 }
 
 export interface Handle {
@@ -76,6 +80,38 @@ const overtyping = EditorView.domEventHandlers({
     return true;
   },
 });
+
+/** The page takes files that are dropped. Left to itself, the editor would also insert their texts. */
+const noFileDrops = EditorView.domEventHandlers({ drop: ({ dataTransfer }) => !!dataTransfer?.files.length });
+
+/** Takes a command of vi out of the text when Enter ends it. It has to follow Escape, or to be all of its line. */
+function viKeys(obey: (command: ViCommand) => void): Extension {
+  let escapedAt: number | null = null;
+
+  function noteEscape({ state }: EditorView) {
+    escapedAt = state.selection.main.head;
+    return false;
+  }
+
+  function takeCommand(view: EditorView) {
+    const to = view.state.selection.main.head;
+    const line = view.state.doc.lineAt(to);
+    const typed = /:(wq!?|q!?|w|x)$/.exec(line.text.slice(0, to - line.from))?.[0];
+    if (!typed) return false;
+
+    const from = to - typed.length;
+    if (from !== escapedAt && line.text.trim() !== typed) return false;
+
+    view.dispatch({ changes: { from, to } });
+    obey(typed.slice(1) as ViCommand);
+    return true;
+  }
+
+  return keymap.of([
+    { key: "Escape", run: noteEscape },
+    { key: "Enter", run: takeCommand },
+  ]);
+}
 
 const lint = (diagnostics: Diagnostic[], length: number): Lint[] =>
   diagnostics.map(({ span, severity, code, message, help }) => ({
@@ -142,6 +178,8 @@ function mountView(host: HTMLElement, options: Options): EditorView {
         look,
         EditorView.lineWrapping,
         overtyping,
+        noFileDrops,
+        options.vi ? viKeys(options.vi) : [],
         ...assistance(options),
         EditorView.contentAttributes.of({ "aria-label": options.label, tabindex: "0" }),
         EditorView.updateListener.of((update) => {

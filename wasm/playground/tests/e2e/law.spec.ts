@@ -1,0 +1,172 @@
+/**
+ * The law of keeping: after any sequence of typing, looking, seeking, undoing, reloading and a second tab, the stored
+ * works have the lines and files that the user has not removed, and the page shows what the core makes of them.
+ *
+ * `PROPTEST_RNG_SEED` chooses other sequences, and `SEQUENCES` their number.
+ */
+import { expect, test, type Page } from "@playwright/test";
+import { dice } from "../dice";
+import { drop } from "./bring";
+import { viewAt } from "./core";
+import { idle, open, pause, saved, seek, settled, state, storedWorks, type, watch } from "./page";
+
+watch(test);
+
+const FIRST_SEED = Number(BigInt(process.env["PROPTEST_RNG_SEED"] ?? 1) % 2n ** 31n);
+const SEQUENCE_COUNT = Number(process.env["SEQUENCES"] ?? 2);
+const STEP_COUNT = 18;
+/** Things are done at multiples of this many seconds. A command that waits has returned before the next. */
+const GAP_SECONDS = 10;
+
+/** A service or a file that was made at a second. Without a name, it is a look. */
+interface Item {
+  second: number;
+  name?: string;
+}
+
+/** What a user expects of a work, without any knowledge of the page. It is never changed in place. */
+interface Model {
+  items: Item[];
+  undo: Item[][];
+  redo: Item[][];
+}
+
+interface Tab {
+  page: Page;
+  /** The place of its work among the stored ones. */
+  work: number;
+  model: Model;
+}
+
+const namesIn = ({ items }: Model) => items.flatMap(({ name }) => name ?? []).join(" ");
+const namesInFile = (yaml: string) => (yaml.match(/\bitem\d+/g) ?? []).join(" ");
+
+function changed({ items, undo }: Model, second: number, name: string): Model {
+  return {
+    items: [...items.filter((item) => item.second < second), { second, name }],
+    undo: [...undo, items],
+    redo: [],
+  };
+}
+
+function looked(model: Model, second: number): Model {
+  const isInPast = model.items.some((item) => item.second >= second);
+  return { ...model, items: isInPast ? model.items : [...model.items, { second }] };
+}
+
+/** A line that waits for the one before it, and a file, follow all that is there. */
+function appended({ items, undo }: Model, earliest: number, name: string): Model {
+  const second = Math.max(earliest, ...items.map((item) => item.second));
+  return { items: [...items, { second, name }], undo: [...undo, items], redo: [] };
+}
+
+function undone({ items, undo, redo }: Model): Model {
+  const before = undo.at(-1);
+  return before ? { items: before, undo: undo.slice(0, -1), redo: [...redo, items] } : { items, undo, redo };
+}
+
+function redone({ items, undo, redo }: Model): Model {
+  const after = redo.at(-1);
+  return after ? { items: after, undo: [...undo, items], redo: redo.slice(0, -1) } : { items, undo, redo };
+}
+
+async function expectAgreement({ page, model }: Tab, yaml: string) {
+  const at = Number(await state(page).getAttribute("data-at"));
+  const names = viewAt(yaml, at).view.services.map(({ name }) => name);
+  await expect(page.locator(".services strong")).toHaveText(names);
+
+  const canUndo = page.getByRole("banner").getByRole("button", { name: "Undo", disabled: false });
+  await expect(canUndo).toHaveCount(model.undo.length > 0 ? 1 : 0);
+}
+
+for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCE_COUNT; seed += 1) {
+  test(`no line is lost, and the page shows the stored work (${seed})`, async ({ page, context }) => {
+    const roll = dice(seed);
+    const story: string[] = [];
+    const works: Model[] = [{ items: [], undo: [], redo: [] }];
+    const tabs: Tab[] = [{ page, work: 0, model: works[0] as Model }];
+    let latest = 0;
+    let itemCount = 0;
+
+    /** A tab whose work another one has changed meanwhile goes on in a work of its own. */
+    function store(tab: Tab, model: Model) {
+      if (works[tab.work] !== tab.model) tab.work = works.length;
+      works[tab.work] = model;
+      tab.model = model;
+      latest = tab.work;
+    }
+
+    const deeds: Record<string, (tab: Tab, second: number) => Promise<void>> = {
+      async change(tab, second) {
+        const name = `item${++itemCount}`;
+        await type(tab.page, `docker service create -d --name ${name} nginx`);
+        store(tab, changed(tab.model, second, name));
+      },
+      async typeAhead(tab, second) {
+        const names = [`item${++itemCount}`, `item${++itemCount}`] as const;
+        await type(tab.page, `docker service create --name ${names[0]} nginx`);
+        await pause(tab.page);
+        await type(tab.page, `docker service create -d --name ${names[1]} nginx`);
+        store(tab, appended(changed(tab.model, second, names[0]), second, names[1]));
+      },
+      async write(tab, second) {
+        const name = `item${++itemCount}`;
+        await drop(tab.page, { [name]: "text" });
+        await tab.page.locator(".alerts").getByRole("button").click();
+        store(tab, appended(tab.model, second, name));
+      },
+      async look(tab, second) {
+        await type(tab.page, "docker node ls");
+        store(tab, looked(tab.model, second));
+      },
+      async clickPort(tab, second) {
+        await tab.page.locator(".services").getByRole("button", { name: /8081/ }).click();
+        await expect(tab.page.getByRole("region", { name: "Browser" })).toContainText("Welcome");
+        await tab.page.getByRole("region", { name: "Browser" }).getByRole("button").last().click();
+        store(tab, looked(tab.model, second));
+      },
+      async undo(tab) {
+        await type(tab.page, "undo");
+        store(tab, undone(tab.model));
+      },
+      async redo(tab) {
+        await type(tab.page, "redo");
+        store(tab, redone(tab.model));
+      },
+      async reload(tab) {
+        await tab.page.reload();
+        await settled(tab.page);
+        tab.model = works[tab.work] as Model;
+      },
+      async openTab() {
+        await tabs[1]?.page.close();
+        tabs[1] = { page: await context.newPage(), work: latest, model: works[latest] as Model };
+        await open(tabs[1].page);
+      },
+    };
+    const weighted = ["change", "change", "undo", "look", ...Object.keys(deeds)];
+
+    await open(page, "#playground@10");
+    for (let step = 0; step < STEP_COUNT; step += 1) {
+      const place = roll(tabs.length);
+      const deed = step === 0 ? "change" : (weighted[roll(weighted.length)] as string);
+      const second = GAP_SECONDS * (1 + roll(5));
+      story.push(`tab ${place + 1} at ${second}s: ${deed}`);
+
+      const { page: used } = tabs[place] as Tab;
+      await used.bringToFront();
+      await pause(used);
+      await seek(used, second);
+      await deeds[deed]?.(tabs[place] as Tab, second);
+
+      const tab = tabs[deed === "openTab" ? 1 : place] as Tab;
+      await idle(tab.page);
+      await pause(tab.page);
+      await saved(tab.page);
+
+      const stored = (await storedWorks(tab.page)).sort((a, b) => a.id - b.id).map(({ yaml }) => yaml);
+      expect(stored.map(namesInFile), story.join("\n")).toEqual(works.map(namesIn));
+      await expectAgreement(tab, stored[tab.work] ?? "");
+    }
+  });
+}
