@@ -30,7 +30,6 @@ test.use({ viewport: { width: 1280, height: 720 }, storageState: { cookies: [], 
 
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
 const narrator = (page: Page) => page.locator(".narrator");
-const moment = async (page: Page) => Number(await state(page).getAttribute("data-at"));
 
 test("each stop of a crash has its cause, its marks and its countdown", async ({ page }) => {
   await open(page, "#playground@10");
