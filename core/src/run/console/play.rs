@@ -60,9 +60,9 @@ impl Console {
         last.map_or(SimTime::ZERO, |(moment, _)| moment.time)
     }
 
-    /// Runs a line of a user who watches the run on a timeline. Before later lines, one that changes
-    /// nothing is answered by a copy, so that they stay. A command that follows output goes on for a
-    /// while even in a quiet swarm, since the user may act meanwhile.
+    /// Runs a line of a user who watches the run on a timeline. Before later lines, one that
+    /// changes nothing is answered by a copy, so that they stay. A command that follows output goes
+    /// on for a while even in a quiet swarm, since the user may act meanwhile.
     pub fn type_watched(&mut self, line: &str) -> WatchedAnswer {
         let before = (self.last_input_at() > self.now()).then(|| self.clone());
 

@@ -44,8 +44,8 @@ messages! {
     start_node(line: CommandLine) = "{line} starts that node again";
     /// What is left to do about a node whose machine has left the swarm.
     forget_node(line: CommandLine) =
-        "its machine has left the swarm, so {line} removes the entry, and `docker swarm join` there \
-         adds a new node";
+        "its machine has left the swarm, so {line} removes the entry, and `docker swarm join` \
+         there adds a new node";
     /// What lets a frozen engine go on.
     thaw_node(line: CommandLine) = "{line} lets its engine continue";
     /// What repairs the network.

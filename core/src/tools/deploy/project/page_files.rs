@@ -53,8 +53,8 @@ impl DroppedStack {
 }
 
 impl StackProject {
-    /// Returns the project of some files. If no stack is found, `fallback` is taken for one, so that
-    /// docker's error says what is wrong with it.
+    /// Returns the project of some files. If no stack is found, `fallback` is taken for one, so
+    /// that docker's error says what is wrong with it.
     pub(in crate::tools::deploy) fn of_dropped(
         files: &[ProjectFile],
         fallback: Option<&ProjectFile>,
