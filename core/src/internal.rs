@@ -82,7 +82,7 @@ pub mod compare {
 pub mod console {
     pub use crate::run::console::{
         Ahead, Answer, CallerRequest, Console, ExecSession, Interrupter, LiveTerminal,
-        PublishedPort, beginning, machines_beginning, session_beginning,
+        PublishedPort, WatchedAnswer, beginning, machines_beginning, session_beginning,
     };
 }
 
@@ -293,9 +293,9 @@ pub mod playground_schema {
 
 pub mod project {
     pub use crate::tools::deploy::project::{
-        CheckedInput, ProjectFacts, ProjectFile, ReportSubject, StackProject, StackReview,
-        StoriesView, StorySearch, add_mistakes_of_scenario, conclude_reviewed, is_stack_candidate,
-        is_stack_file,
+        CheckedInput, DroppedStack, FOLDER_DEPTH_MAX, FOREIGN_FOLDERS, ProjectFacts, ProjectFile,
+        ReportSubject, StackProject, StackReview, StoriesView, StorySearch,
+        add_mistakes_of_scenario, conclude_reviewed, is_stack_candidate, is_stack_file,
     };
 }
 
