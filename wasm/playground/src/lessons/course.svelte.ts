@@ -85,7 +85,10 @@ export class Course {
   ) {
     this.#player = player;
     addEventListener("pagehide", () => this.save());
-    addEventListener("storage", () => this.#refresh());
+    addEventListener("storage", () => {
+      this.#refresh();
+      this.#followOtherTab();
+    });
   }
 
   /** Reads the lessons, once. */
@@ -305,8 +308,23 @@ export class Course {
 
   /** Ends the demonstration, and returns to what the learner had typed. */
   endShow() {
+    this.#reopen();
+  }
+
+  /** Opens the lesson again with its stored attempt. */
+  #reopen() {
     const lesson = this.current;
     if (lesson) void this.#player().change(() => (lesson.name ? this.open(lesson.name) : this.openText(lesson.yaml)));
+  }
+
+  /** Takes over what another tab has typed in this lesson. The next line here would otherwise replace that. */
+  #followOtherTab() {
+    const { changes, terminal } = this.#player();
+    const hasUnsaved = changes !== this.#changes;
+    if (!this.current || this.isShowing || this.race === "running" || hasUnsaved) return;
+
+    const stored = this.progress.attempts[keyOf(this.current)]?.log ?? terminal.log;
+    if (JSON.stringify(stored) !== JSON.stringify(terminal.log)) this.#reopen();
   }
 
   /** Begins the lesson again in its newest revision, without what was typed. */

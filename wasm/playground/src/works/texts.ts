@@ -63,7 +63,7 @@ const en = {
   noSuchAddress: (name: string) =>
     `There is no example, page or lesson at “#${name}”. The list under the title has the examples.`,
 
-  noWorks: "Whatever you type, paste or change is kept here.",
+  noWorks: "Whatever you type, paste or change is kept here. A lesson keeps its own lines.",
   aboutWorks: "Type into a name to change it. A deleted work can be brought back until you close this list.",
   workName: "The name of the work",
   openWork: "Open",
@@ -155,7 +155,7 @@ export const ko: typeof en = {
   linkRefused: "링크의 시나리오에 오류가 있어 열 수 없습니다.",
   noSuchAddress: (name) => `‘#${name}’에 해당하는 예제, 문서, 레슨이 없습니다. 예제는 제목 아래 목록에 있습니다.`,
 
-  noWorks: "입력하거나 붙여 넣거나 바꾼 내용이 여기에 보관됩니다.",
+  noWorks: "입력하거나 붙여 넣거나 바꾼 내용이 여기에 보관됩니다. 레슨에서 입력한 줄은 그 레슨에 보관됩니다.",
   aboutWorks: "이름 칸에 입력하면 이름이 바뀝니다. 삭제한 작업은 이 목록을 닫기 전까지 되살릴 수 있습니다.",
   workName: "작업 이름",
   openWork: "열기",

@@ -126,6 +126,23 @@ test("two tabs keep each other's lessons", async ({ page, context }) => {
   expect(solved.toSorted()).toEqual(["a-token-leaks", "first-service"]);
 });
 
+test("two tabs in one lesson keep the lines of both", async ({ page, context }) => {
+  const other = await context.newPage();
+  await open(other, "#lesson=first-service");
+  await page.bringToFront();
+  await open(page, "#lesson=first-service");
+  await type(page, "docker service create --detach --name first nginx");
+
+  await other.bringToFront();
+  await expect(other.getByRole("log")).toContainText("--name first nginx");
+  await type(other, "docker service create --detach --name second nginx");
+
+  await page.bringToFront();
+  await expect(page.getByRole("log")).toContainText("--name second nginx");
+  await page.reload();
+  await expect(page.getByRole("log")).toContainText(/--name first nginx.*--name second nginx/s);
+});
+
 test("no work makes room for a new one", async ({ page }) => {
   await open(page, "#playground");
   await page.evaluate((text) => localStorage.setItem("swarmlab.works", text), works(12));
