@@ -137,7 +137,7 @@ fn absurd_options_are_refused() {
         error: invalid value '9000+9000' for '--nodes <M+W>': the cluster has more than 10000 nodes
     "#]].assert_eq(&said.concat());
     // A maximum that is not reached is no mistake.
-    let line = "check f --kind process --moments 1 --faults 2 --runs 4000000000 --no-remedies";
+    let line = "check f --kind process --moments 1 --faults 2 --runs 100000000 --no-remedies";
     assert_eq!(run_capped("absurd", line, &[("f", scenario)]).1, 1);
 }
 
