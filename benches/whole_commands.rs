@@ -59,7 +59,7 @@ pub(crate) const ALL: &[WholeCommand] = &[
 
 /// Pairs of commands. The row says how many times as long the second takes.
 pub(crate) const PAIRS: &[[WholeCommand; 2]] = &[
-    [of_five_services("plan", 0), of_five_services("lint", 1)],
+    [of_five_services("plan"), of_five_services("lint")],
     [
         of_large_service("run"),
         of_large_service("explain service:web"),
@@ -154,13 +154,13 @@ pub(crate) const PAIRS: &[[WholeCommand; 2]] = &[
 ];
 
 /// A command for a stack of five services, three of which have a mistake with a fix.
-const fn of_five_services(command: &'static str, exit_code: i32) -> WholeCommand {
+const fn of_five_services(command: &'static str) -> WholeCommand {
     WholeCommand {
         name: "plan and lint: five services",
         size: 5,
         command,
         write: five_services,
-        exit_code,
+        exit_code: 1,
     }
 }
 
