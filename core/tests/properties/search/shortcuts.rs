@@ -86,7 +86,9 @@ fn cluster(services: &[Vec<usize>], is_imported: bool) -> String {
         );
     }
 
-    let (mut specs, mut tasks, mut steps) = (String::new(), String::new(), String::new());
+    let mut specs = String::new();
+    let mut tasks = String::new();
+    let mut steps = String::new();
     for (index, places) in services.iter().enumerate() {
         let replicas = places.len();
         let nodes: Vec<&str> = places.iter().map(|&it| WORKERS[it]).collect();
@@ -129,7 +131,7 @@ proptest! {
 
         let project = StackProject::default();
         let review = project.review(&scenario, &RunOptions::default()).expect("a valid scenario");
-        let [quick, thorough] = [false, true].map(|plays_all| {
+        let conclude_check = |plays_all| {
             let request = NotingRequest {
                 scenario: &scenario,
                 review: &review,
@@ -140,9 +142,10 @@ proptest! {
             let Ok(findings) = conclude(&batch, &results, &request);
             assert_eq!(request.opening.take(), Some(opening_of(&findings)), "{text}");
             (findings, request.has_skipped_runs.get())
-        });
+        };
 
-        let ((quick, has_skipped_runs), (thorough, _)) = (quick, thorough);
+        let (quick, has_skipped_runs) = conclude_check(false);
+        let (thorough, _) = conclude_check(true);
         assert_premise!(has_skipped_runs);
         prop_assert_eq!(opening_of(&quick), opening_of(&thorough));
         let [fixes, thorough_fixes] = [quick, thorough].map(|it| json!(it.verdict)["fixes"]["fixes"].take());

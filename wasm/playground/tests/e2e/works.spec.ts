@@ -94,7 +94,7 @@ test("the pin of a database is downloaded with the command for its label", async
   expect(await download(page)).toMatch(/#.*docker node update --label-add[^]*constraints/);
 });
 
-test("a file that is dropped on the editor stands beside the stack", async ({ page }, info) => {
+test("a dropped secret file is added, and the stack file is kept", async ({ page }, info) => {
   const secret = info.outputPath("password.txt");
   writeFileSync(secret, "hunter2");
   await open(page);

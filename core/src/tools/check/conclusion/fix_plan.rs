@@ -137,7 +137,7 @@ impl<S, R> RepeatableSearch<'_, S, R> {
         }
     }
 
-    /// Returns the requirements that show as soon as they break that one of the `needs` is not met.
+    /// Returns the requirements of the `needs`. Once one breaks, its need is known to be unmet.
     /// `settled` is the cluster with `change_count` changes.
     fn watched(
         &self,

@@ -102,7 +102,7 @@ impl ClientGroups {
         StoppedClients(stamps)
     }
 
-    /// Stops all generated clients, for a run whose requests nobody looks at.
+    /// Stops all generated clients. This speeds up a run in which only the tasks are evaluated.
     pub(crate) fn stop_all(&self, run: &mut Simulation) {
         let clients = self.groups.iter().flat_map(|group| &group.clients);
         run.stop_clients(&clients.copied().collect());

@@ -17,9 +17,9 @@ pub const FOREIGN_FOLDERS: [&str; 3] = ["node_modules", "target", "vendor"];
 pub struct DroppedStack {
     /// The name of the stack.
     pub name: String,
-    /// Its files, each of which overrides the earlier ones.
+    /// The compose files of the stack. A later file overrides an earlier one.
     pub files: Vec<String>,
-    /// The names that its services have in those files.
+    /// The names of the services, as the compose files write them.
     pub services: Vec<String>,
 }
 
