@@ -696,7 +696,7 @@ impl Agent {
         }
     }
 
-    /// Removes the container of a task. Its process must have exited.
+    /// Removes the container of a task. Its process must have exited, or never have started.
     pub(crate) fn remove_container(&mut self, context: &mut Context, task: TaskId) {
         let Some(manager) = self.tasks.get_mut(&task) else {
             return;

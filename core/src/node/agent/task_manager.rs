@@ -477,8 +477,7 @@ impl TaskManager {
                     return self.begin(context, TaskOperation::AwaitAddress, until);
                 }
                 TaskState::Preparing => return self.prepare(context),
-                // The engine removed the container while it was shut down.
-                TaskState::Starting | TaskState::Running if self.controller.container.is_none() => {
+                TaskState::Starting | TaskState::Running if self.has_lost_container() => {
                     let err = format!("No such container: {}", self.controller.name(context));
                     return self.fail(context, TaskState::Failed, err, reports);
                 }
@@ -508,6 +507,13 @@ impl TaskManager {
                 _ => return,
             }
         }
+    }
+
+    /// Whether the engine has removed the container while it was shut down, or a command has
+    /// removed it before its start.
+    fn has_lost_container(&self) -> bool {
+        let container = self.controller.container.as_ref();
+        container.is_none_or(|it| it.is_removed && it.started_at.is_none())
     }
 
     fn prepare(&mut self, context: &mut Context) {

@@ -24,7 +24,7 @@ adminer:
   entrypoint: [entrypoint.sh, docker-php-entrypoint]
   command: [php, -S, "[::]:8080", -t, /var/www/html]
   typical: {port: 8080, answer: "<title>Login - Adminer</title>"}
-alpine: {newest: [3, 23], command: [/bin/sh], builds: &busybox [{has: wget nc ping, lacks: curl}]}
+alpine: {newest: [3, 24], command: [/bin/sh], builds: &busybox [{has: wget nc ping, lacks: curl}]}
 bash: {entrypoint: [docker-entrypoint.sh], command: [bash], builds: *busybox}
 busybox: {command: [sh], builds: *busybox}
 caddy:
@@ -111,7 +111,7 @@ mysql:
     refusal: "Database is uninitialized and password option is not specified"
 nginx:
   role: stateless
-  newest: [1, 29]
+  newest: [1, 31]
   tools: nginx-debug envsubst
   executes_options: true
   entrypoint: [/docker-entrypoint.sh]

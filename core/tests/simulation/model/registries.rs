@@ -262,3 +262,67 @@ steps:
         "latest"
     );
 }
+
+/// Plays steps on one machine with the image store of containerd.
+fn on_containerd(steps: &str) -> Played {
+    Played::of(&format!(
+        "cluster: {{engine: 29, managers: 1}}
+images: {{nginx: {{tags: ['1*']}}}}
+steps:
+- run: echo 'FROM scratch' > Dockerfile
+{steps}"
+    ))
+}
+
+#[test]
+fn a_prune_on_containerd_keeps_the_names_that_containers_were_made_from() {
+    let build = "- {at: 1s, run: docker build -q -t shop:7 -t shop:latest .}";
+    let create = "- {at: 5s, run: docker service create -d --name shop shop:7}";
+    let by_id = "- {at: 5s, run: docker run -d $(docker images -q shop:7)}";
+    let rebuild = "- {at: 20s, run: docker build -q -t shop:7 .}";
+    let pruned = "docker image prune -af >/dev/null; docker images --format '{{.Tag}}' shop";
+
+    for (steps, tags) in [
+        (&[build][..], ""),
+        (&[build, create], "7"),
+        (&[build, by_id], "latest"),
+        (&[build, create, rebuild], "7"),
+    ] {
+        let played = on_containerd(&steps.join("\n"));
+        assert_eq!(played.prints(pruned), tags, "{steps:?}");
+    }
+}
+
+#[test]
+fn an_image_that_a_service_has_pulled_is_dangling_only_in_the_classic_store() {
+    let steps = "\
+- {at: 1s, run: docker service create -d --name web nginx:1.27}
+- {at: 10s, run: docker service rm web}
+- {at: 30s, run: docker images}";
+    let count_after =
+        |flags| format!("docker image prune {flags} >/dev/null; docker images -q | wc -l");
+
+    let played = on_containerd(steps);
+    assert_eq!(played.prints(&count_after("-f")), "1");
+    assert_eq!(played.prints(&count_after("-af")), "0");
+
+    let classic = Played::of(&format!(
+        "cluster: {{managers: 1}}\nimages: {{nginx: {{tags: ['1*']}}}}\nsteps:\n{steps}"
+    ));
+    assert_eq!(classic.prints(&count_after("-f")), "0");
+}
+
+#[test]
+fn a_prune_removes_the_container_of_a_waiting_task_which_then_fails() {
+    let played = Played::of(
+        "cluster: {managers: 1}
+until: 100s
+steps:
+- run: docker service create -d --name nightly --restart-delay 1m busybox sleep 5
+- {at: 30s, run: docker container prune -f && test $(docker ps -aq | wc -l) = 0}",
+    );
+    assert!(played.verdict.passes, "{:?}", played.verdict);
+
+    let errors = "docker service ps --no-trunc --format '{{.Error}}' nightly | grep -c 'No such container: nightly.1'";
+    assert_eq!(played.prints(errors), "1");
+}

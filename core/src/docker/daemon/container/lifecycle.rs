@@ -506,8 +506,10 @@ pub(in crate::docker) fn remove(
     } else if runs || has_exited {
         swarm.kill(at, task);
         swarm.with_agent(at, |context, agent| agent.remove_container(context, task));
+    } else if view.container.started_at.is_none() {
+        swarm.with_agent(at, |context, agent| agent.remove_container(context, task));
     } else {
-        let message = "removing the container of a task before it has run is not simulated";
+        let message = "removing the container of a task while it starts is not simulated";
         return Err(Refusal::not_simulated(message));
     }
     Ok(Completion::At(now))

@@ -1,7 +1,7 @@
 //! `docker top`, `stats`, `port` and `diff`.
 //!
 //! Upstream: moby `daemon/{top_unix,stats,changes}.go`. Processes do no work here: a container has
-//! one process, uses no CPU, and uses as much memory as it reserves.
+//! one process, uses no CPU, and uses the memory that the scenario states for its image.
 
 use std::fmt::Write as _;
 

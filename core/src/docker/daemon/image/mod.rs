@@ -4,6 +4,7 @@
 //! `daemon/images/{image,image_list,image_inspect,image_tag}.go`. `registry` pulls, pushes and logs
 //! in, `remove` removes and prunes, `pin` resolves the images of services.
 
+mod containerd_prune;
 pub(crate) mod pin;
 mod registry;
 mod remove;

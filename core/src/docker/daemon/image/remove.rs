@@ -1,8 +1,9 @@
 //! Removes images (moby `daemon/images/{image_delete,image_prune}.go`; docker/cli
-//! `cli/command/image/{remove,prune}.go`).
+//! `cli/command/image/{remove,prune}.go`). `containerd_prune` has the rules of the other store.
 
+use super::containerd_prune::NamesInUse;
 use super::registry::repository_of;
-use super::{dangling, filtered, find, host, layer_id, short, users};
+use super::{dangling, filtered, find, host, layer_id, listed_tags, short, users};
 use crate::base::ids::NodeId;
 use crate::docker::cli::values::ListFilter;
 use crate::docker::cli::{CommandOutput, print};
@@ -10,7 +11,7 @@ use crate::manager::control::{GrpcCode, Refusal};
 use crate::node::agent::{ContainerOf, container_id};
 use crate::state::api::{ImageDeleted, ImagesPruned};
 use crate::state::context::Context;
-use crate::state::engine::LocalImage;
+use crate::state::engine::{ImageBackend, LocalImage};
 use crate::state::registry::local_name;
 use crate::swarm::Swarm;
 
@@ -40,32 +41,47 @@ pub(crate) fn remove(
         .iter()
         .find(|view| view.container.runs_at(context.now));
     let is_running = running.is_some();
-    check_removal(context, &image, text, running.or(users.first()), force)?;
+    let user = running.or(users.first());
+    check_removal(context, &host, &image, text, user, force)?;
 
     let mut steps = untag(&mut image, &local_name(text));
-    // The image is put back with its remaining names, or without any for a running container.
-    let store = swarm.kernel.images.of_mut(&host, swarm.kernel.now);
-    store.images.retain(|other| other.content != image.content);
-    if image.names.is_empty() && !is_running {
-        steps.push(ImageDeleted::Deleted(image.id()));
-        steps.push(ImageDeleted::Deleted(layer_id(&image.content.digest)));
-    } else {
-        store.add(image);
-    }
+    steps.extend(store_or_delete(&mut swarm.kernel, &host, image, is_running));
     Ok(steps)
+}
+
+/// Puts an image back with its remaining names. One without any is deleted, unless it `is_needed`
+/// by a container.
+fn store_or_delete(
+    context: &mut Context,
+    host: &str,
+    image: LocalImage,
+    is_needed: bool,
+) -> Vec<ImageDeleted> {
+    let store = context.images.of_mut(host, context.now);
+    store.images.retain(|other| other.content != image.content);
+    if is_needed || !image.names.is_empty() {
+        store.add(image);
+        return Vec::new();
+    }
+
+    vec![
+        ImageDeleted::Deleted(image.id()),
+        ImageDeleted::Deleted(layer_id(&image.content.digest)),
+    ]
 }
 
 /// Refuses a removal by `text`, a name or id, that is in conflict with other uses of the image.
 /// `user` is a container of the image, a running one if there is any.
 fn check_removal(
     context: &Context,
+    host: &str,
     image: &LocalImage,
     text: &str,
     user: Option<&ContainerOf<'_>>,
     force: bool,
 ) -> Result<(), Refusal> {
     let conflict = if image.names.contains(&local_name(text)) {
-        conflict_by_name(context, image, text, user, force)
+        conflict_by_name(context, host, image, text, user, force)
     } else {
         conflict_by_id(context, image, user, force)
     };
@@ -82,6 +98,7 @@ fn check_removal(
 /// Returns why a name has to stay: it is the last one of an image with a container, `user`.
 fn conflict_by_name(
     context: &Context,
+    host: &str,
     image: &LocalImage,
     name: &str,
     user: Option<&ContainerOf<'_>>,
@@ -91,9 +108,17 @@ fn conflict_by_name(
     if force || !has_single_reference(image) {
         return None;
     }
+
+    let refusal = match context.hosts.image_store(host) {
+        ImageBackend::Overlay2 => {
+            format!("unable to remove repository reference {name:?} (must force)")
+        }
+        ImageBackend::Containerd => {
+            format!("unable to delete {} (must be forced)", local_name(name))
+        }
+    };
     Some(format!(
-        "unable to remove repository reference {name:?} (must force) - container {} is using its \
-         referenced image {}",
+        "{refusal} - container {} is using its referenced image {}",
         short_container_id(context, user),
         short(&image.id())
     ))
@@ -188,8 +213,8 @@ pub(super) fn run_prune(
     )))
 }
 
-/// Removes the images without a container: those without a tag, or all. The engine removes the
-/// names one by one, so an image with a container loses all but the last.
+/// Removes the images without a container: the dangling ones, or all. An image with a container
+/// can lose some of its names.
 pub(crate) fn prune(
     swarm: &mut Swarm,
     at: NodeId,
@@ -199,26 +224,61 @@ pub(crate) fn prune(
     let includes_tagged = all || dangling(filters)? == Some(false);
     let keys = ["dangling", "label", "label!", "until"];
 
+    let host = host(&swarm.kernel, at);
+    let store = swarm.kernel.hosts.image_store(&host);
+
     let mut pruned = ImagesPruned::default();
-    for image in filtered(&swarm.kernel, &host(&swarm.kernel, at), filters, &keys)? {
-        let is_dangling = image.tags().next().is_none();
+    for image in filtered(&swarm.kernel, &host, filters, &keys)? {
+        let is_dangling = listed_tags(&image, store).is_empty();
         if !includes_tagged && !is_dangling {
             continue;
         }
 
-        let steps = if users(swarm, at, &image).is_empty() {
-            pruned.space_reclaimed = pruned.space_reclaimed.saturating_add(image.size_bytes);
-            remove(swarm, at, &image.id(), true)?
-        } else {
-            let names = image.names.iter();
-            let removals = names.filter_map(|name| remove(swarm, at, name, false).ok());
-            removals.flatten().collect()
+        let size_bytes = image.size_bytes;
+        let steps = match store {
+            ImageBackend::Overlay2 => prune_classic(swarm, at, &image)?,
+            ImageBackend::Containerd => prune_containerd(swarm, at, image),
         };
+        if steps
+            .iter()
+            .any(|it| matches!(it, ImageDeleted::Deleted(_)))
+        {
+            pruned.space_reclaimed = pruned.space_reclaimed.saturating_add(size_bytes);
+        }
         if !steps.is_empty() {
             pruned.images_deleted.get_or_insert_default().extend(steps);
         }
     }
     Ok(pruned)
+}
+
+/// The classic store removes the names one by one, so an image with a container loses all but the
+/// last.
+fn prune_classic(
+    swarm: &mut Swarm,
+    at: NodeId,
+    image: &LocalImage,
+) -> Result<Vec<ImageDeleted>, Refusal> {
+    if users(swarm, at, image).is_empty() {
+        return remove(swarm, at, &image.id(), true);
+    }
+
+    let names = image.names.iter();
+    let removals = names.filter_map(|name| remove(swarm, at, name, false).ok());
+    Ok(removals.flatten().collect())
+}
+
+/// The store of containerd removes each name from which no container was made.
+fn prune_containerd(swarm: &mut Swarm, at: NodeId, mut image: LocalImage) -> Vec<ImageDeleted> {
+    let has_container = !users(swarm, at, &image).is_empty();
+    let mut untagged = listed_tags(&image, ImageBackend::Containerd);
+    image.names = NamesInUse::on(swarm, at).kept_by(&image);
+    untagged.retain(|name| !image.names.contains(&local_name(name)));
+
+    let host = host(&swarm.kernel, at);
+    let deleted = store_or_delete(&mut swarm.kernel, &host, image, has_container);
+    let steps = untagged.into_iter().map(ImageDeleted::Untagged);
+    steps.chain(deleted).collect()
 }
 
 /// What the client prints about pruned images, before the total.
