@@ -13,7 +13,7 @@ use crate::docker::cli::service::{ServiceFlags, ServiceRollback, ServiceUpdate};
 use crate::manager::control;
 use crate::state::context::{Context, SpecChange};
 use crate::state::engine::bugs::EngineBug;
-use crate::state::model::ServiceSpec;
+use crate::state::model::{Service, ServiceSpec, TaskSpec};
 
 /// `docker service update`
 pub(super) fn update(
@@ -39,17 +39,21 @@ pub(super) fn update(
     // The image is pinned to its digest in the registry only if the command sets it.
     let should_resolve = command.changes_image && !command.no_resolve_image;
     let mut lookup = Lookup::of_client(context, &spec, should_resolve, command.with_registry_auth);
-    let mut loses_digest = false;
+    let mut without_bug = None;
     if should_resolve && EngineBug::UpdateSkipsDigest.is_on(&context.hosts.current) {
-        loses_digest = gains_digest(context, &spec, lookup);
+        let mut pinned = spec.clone();
+        pin(context, &mut pinned, lookup);
+        without_bug = Some(pinned.task);
         lookup.resolves = false;
     }
     let notice = pin(context, &mut spec, lookup);
 
     let version = service.meta.version;
+    let new_task = Arc::clone(&spec.task);
     control::update_service_as(context, service.id, version, spec, command.form(&service))?;
-    if loses_digest {
-        context.incidents.note_bug(EngineBug::UpdateSkipsDigest);
+    if command.changes_image {
+        let without_bug = without_bug.as_ref().unwrap_or(&new_task);
+        note_skipped_digest(context, &service, &new_task, without_bug);
     }
 
     let wait = Wait::new(service.id, command.service.clone(), command.quiet);
@@ -61,11 +65,34 @@ pub(super) fn update(
     ))
 }
 
-/// Whether a lookup would pin the image of a spec to a digest that it does not state.
-fn gains_digest(context: &Context, spec: &ServiceSpec, lookup: Lookup) -> bool {
-    let mut pinned = spec.clone();
-    pin(context, &mut pinned, lookup);
-    pinned.task.container.reference() != spec.task.container.reference()
+/// Remembers the digest that an update of the `old` service has skipped, if any. Notes
+/// [`EngineBug::UpdateSkipsDigest`] only if that decides whether the update replaces the tasks.
+fn note_skipped_digest(
+    context: &mut Context,
+    old: &Service,
+    new_task: &TaskSpec,
+    new_task_without_bug: &TaskSpec,
+) {
+    let old_task = &*old.spec.task;
+    let mut old_task_without_bug = old_task.clone();
+    if let Some(digest) = context
+        .incidents
+        .skipped_digest(old.id, &old_task.container)
+    {
+        old_task_without_bug.container.pull.digest = Some(digest.into());
+    }
+
+    let replaces_tasks = new_task != old_task;
+    let would_replace_tasks = *new_task_without_bug != old_task_without_bug;
+    if replaces_tasks != would_replace_tasks {
+        context.incidents.note_bug(EngineBug::UpdateSkipsDigest);
+    }
+
+    let pinned = &new_task_without_bug.container;
+    let is_skipped = new_task.container.pull.digest != pinned.pull.digest;
+    context
+        .incidents
+        .set_skipped_digest(old.id, is_skipped.then_some(pinned));
 }
 
 /// Applies the flags of a command to a spec. Relative mounts and variables without a value are

@@ -36,7 +36,7 @@ mod wishes;
 
 use std::sync::Arc;
 
-use crate::base::collections::{BTreeSet, StableSort as _};
+use crate::base::collections::{BTreeSet, FlatSet, StableSort as _};
 use crate::base::go_map::GoMap;
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::rng::Stream;
@@ -69,6 +69,8 @@ pub struct Scheduler {
     node_map: Option<GoMap>,
     /// Tasks without a node, waiting for the next round (`unassignedTasks`).
     queue: TaskQueue,
+    /// The tasks that a round has dropped from the queue. They only serve to report that as a bug.
+    forgotten: BTreeSet<TaskId>,
     /// Pending tasks that already have a node, waiting to be confirmed (`pendingPreassignedTasks`).
     pending_preassigned: BTreeSet<TaskId>,
     /// Tasks that have ever been preassigned (`preassignedTasks`).
@@ -483,6 +485,36 @@ impl Scheduler {
             decisions::undo(&mut self.view, &decision);
             self.queue.insert(decision.task.id);
         }
+
+        self.note_fitting_forgotten_task(context);
+        self.forgotten.extend(round.forgotten);
+    }
+
+    /// Notes [`EngineBug::PendingTaskForgotten`] if a node has room for a task that no round will
+    /// look at. Until then, the run would be the same without the bug.
+    fn note_fitting_forgotten_task(&mut self, context: &mut Context) {
+        let waiting_task = |id: TaskId| {
+            let task = context.store.task(id)?;
+            (task.is_wanted() && task.node_id.is_none()).then_some(task)
+        };
+        self.forgotten.retain(|&id| waiting_task(id).is_some());
+
+        // The tasks of one version of a service fit on the same nodes.
+        let mut versions = FlatSet::new();
+        let tasks = self.forgotten.iter().filter_map(|&id| waiting_task(id));
+        let has_fitting_task = tasks
+            .filter(|task| !self.queue.contains(task.id))
+            .filter(|task| versions.insert((task.service_id, task.spec_version.map(|it| it.index))))
+            .any(|task| {
+                let mut pipeline = filters::Pipeline::new(task);
+                let nodes = context.store.nodes();
+                let mut infos = nodes.filter_map(|node| self.view.node(node.id));
+                infos.any(|info| pipeline.process(&self.view, info, &context.ids))
+            });
+
+        if has_fitting_task {
+            context.incidents.note_bug(EngineBug::PendingTaskForgotten);
+        }
     }
 }
 
@@ -493,6 +525,7 @@ impl HasStateFacts for Scheduler {
             view,
             node_map,
             queue,
+            forgotten: _,
             pending_preassigned,
             ever_preassigned,
             is_tick_required,

@@ -12,7 +12,7 @@ use super::one_off::OneOffs;
 use super::placement::{Observer, PlacementState, spreads_of};
 use super::queue::TaskQueue;
 use crate::base::collections::{FlatMap, StableSort as _};
-use crate::base::ids::{IdTexts, ServiceId};
+use crate::base::ids::{IdTexts, ServiceId, TaskId};
 use crate::base::rng::Stream;
 use crate::state::chance::{ChoiceKind, ChoiceSubject, Chooser};
 use crate::state::model::{Task, TaskState};
@@ -23,6 +23,8 @@ pub(super) struct RoundDecisions {
     pub(super) decisions: Vec<SchedulingDecision>,
     /// The services with tasks left that no branch of their spread tree was asked to take.
     pub(super) unconverged: Vec<ServiceId>,
+    /// The tasks that should run and have no node, and that were not put back into the queue.
+    pub(super) forgotten: Vec<TaskId>,
 }
 
 /// The tasks that a round has taken from the queue.
@@ -57,6 +59,7 @@ impl Scheduler {
             },
             queue: &mut self.queue,
             decisions: Vec::with_capacity(tasks.one_offs.len()),
+            forgotten: Vec::new(),
         };
         round.run(tasks)
     }
@@ -93,6 +96,7 @@ struct SchedulingRound<'p, O> {
     /// Gets back the tasks that the next round should try again.
     queue: &'p mut TaskQueue,
     decisions: Vec<SchedulingDecision>,
+    forgotten: Vec<TaskId>,
 }
 
 impl<O: Observer> SchedulingRound<'_, O> {
@@ -111,6 +115,7 @@ impl<O: Observer> SchedulingRound<'_, O> {
         }
         RoundDecisions {
             decisions: self.decisions,
+            forgotten: self.forgotten,
             unconverged: self.placement.unconverged,
         }
     }
@@ -206,6 +211,8 @@ impl<O: Observer> SchedulingRound<'_, O> {
             let is_pending = task.status.state == TaskState::Pending;
             if is_pending && task.desired_state >= TaskState::Shutdown {
                 self.decisions.push(SchedulingDecision::shut_down(task));
+            } else {
+                self.forgotten.push(task.id);
             }
             return;
         }

@@ -253,6 +253,8 @@ impl Controller {
             ));
         }
 
+        self.note_other_build(context, image.as_deref());
+
         volume::mount(context, self.node, self.task, &self.spec);
         self.container = Some(Container {
             created_at: context.now,
@@ -264,6 +266,20 @@ impl Controller {
         match self.network_conflict {
             Some(conflict) => Err(conflict.to_owned()),
             None => Ok(()),
+        }
+    }
+
+    /// Notes [`EngineBug::UpdateSkipsDigest`] if the container gets another build of its tag than
+    /// the one to which the update would have pinned it.
+    fn note_other_build(&self, context: &mut Context, digest: Option<&str>) {
+        let Some(service) = self.owner.service else {
+            return;
+        };
+        let skipped = context
+            .incidents
+            .skipped_digest(service, &self.spec.container);
+        if skipped.is_some() && skipped != digest {
+            context.incidents.note_bug(EngineBug::UpdateSkipsDigest);
         }
     }
 

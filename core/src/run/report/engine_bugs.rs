@@ -276,6 +276,7 @@ fn is_exposed_to(spec: &ServiceSpec, bug: EngineBug, encrypted_networks: &[Strin
         EngineBug::DeniedPullRejects
         | EngineBug::LocalNamesMissing
         | EngineBug::GossipSyncWaits
+        | EngineBug::PendingTaskForgotten
         | EngineBug::QuickReturnWaits
         | EngineBug::RejoinLosesNames
         | EngineBug::UpdateSkipsDigest => false,

@@ -8,7 +8,7 @@ use crate::base::ids::{ObjectId, ServiceId, TaskId};
 use crate::base::time::SimTime;
 use crate::state::engine::bugs::EngineBug;
 use crate::state::message::{Message, cause, fault, finding};
-use crate::state::model::Task;
+use crate::state::model::{ContainerSpec, Task};
 
 /// The reasons for which a task has been pending, each with the time at which it began.
 type PendingHistory = Vec<(SimTime, Option<PendingReason>)>;
@@ -60,6 +60,13 @@ pub(crate) struct NetworkWait {
     pub(crate) time: Range<SimTime>,
 }
 
+/// The digest to which an update would have pinned an image.
+#[derive(Clone, Debug)]
+struct SkippedDigest {
+    image: String,
+    digest: Arc<str>,
+}
+
 /// What keeps a task from the nodes that could otherwise take it. If there are several reasons, the
 /// first counts: a constraint often only excludes the managers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -93,6 +100,8 @@ pub(crate) struct Incidents {
     pending_reasons: Arc<FlatMap<TaskId, PendingHistory>>,
     /// The modelled bugs that have changed the run, each with the end of its last effect.
     bug_effects: Arc<FlatMap<EngineBug, SimTime>>,
+    /// What [`EngineBug::UpdateSkipsDigest`] has left out of the last update of each service.
+    skipped_digests: Arc<FlatMap<ServiceId, SkippedDigest>>,
 }
 
 impl Incidents {
@@ -199,6 +208,37 @@ impl Incidents {
     /// Notes that a modelled bug has changed the rest of the run.
     pub(crate) fn note_bug(&mut self, bug: EngineBug) {
         self.note_bug_delay(bug, SimTime::MAX);
+    }
+
+    /// Notes how an update would have `pinned` the image of a service, or that it has skipped
+    /// nothing.
+    pub(crate) fn set_skipped_digest(
+        &mut self,
+        service: ServiceId,
+        pinned: Option<&ContainerSpec>,
+    ) {
+        let skipped_digests = Arc::make_mut(&mut self.skipped_digests);
+        skipped_digests.remove(&service);
+        if let Some(pinned) = pinned
+            && let Some(digest) = &pinned.pull.digest
+        {
+            let skipped = SkippedDigest {
+                image: pinned.image.clone(),
+                digest: Arc::clone(digest),
+            };
+            skipped_digests.insert(service, skipped);
+        }
+    }
+
+    /// Returns the digest that a container of a service lacks because an update has skipped it.
+    pub(crate) fn skipped_digest(
+        &self,
+        service: ServiceId,
+        container: &ContainerSpec,
+    ) -> Option<&str> {
+        let skipped = self.skipped_digests.get(&service)?;
+        let is_lacking = container.pull.digest.is_none() && container.image == skipped.image;
+        is_lacking.then_some(&skipped.digest)
     }
 
     /// Returns the modelled bugs that still have an effect after a moment. A bug can come twice.

@@ -195,6 +195,10 @@ bugs! {
         "a task can wait 30 s for its overlay network, and is then rejected",
         "its engine is back within about 5 s of a power loss or a kill, and waits for an answer from its former self",
         "recorded on 29.7.2; before 29.6.0, the wait is simulated as `gossip-sync-waits`, without the rejection";
+    PendingTaskForgotten "pending-task-forgotten", Modelled, Leader, [[20, 10, 4]..UNFIXED],
+        "a pending task is never scheduled, although a node fits it again",
+        "its service is changed, even only scaled, while no node fits the task",
+        "moby/moby#53722";
 }
 
 impl EngineBug {

@@ -1,4 +1,5 @@
 //! The law of the bugs of engines: whatever an upgrade changes in a run, a report names a bug for it.
+//! A skipped digest is named only if it changes something.
 
 use std::fmt::Write as _;
 use std::time::Duration;
@@ -90,11 +91,14 @@ fn observe(scenario: ParsedScenario, outcome: &Outcome) -> String {
     session.advance(Duration::from_nanos(outcome.ended_at_ns.0));
 
     let mut text = format!("{:?}\n{:?}\n", outcome.updates, outcome.verdict.uptime);
-    for task in session.simulation().swarm().kernel.store.tasks() {
+    let swarm = session.simulation().swarm();
+    for task in swarm.kernel.store.tasks() {
         let place = (task.service_id, task.slot, task.node_id);
         let status = (task.status.state, task.status.timestamp);
-        let image = task.spec.container.reference();
-        let _ = writeln!(text, "{place:?} {status:?} {image}");
+        // The build that runs counts, and not whether the spec has its digest.
+        let image = &task.spec.container.image;
+        let build = swarm.container(task.id).map(|it| &it.image);
+        let _ = writeln!(text, "{place:?} {status:?} {image} {build:?}");
     }
     for client in &outcome.traffic {
         let _ = writeln!(text, "{:?} {:?}", client.counts, client.tasks);
@@ -107,6 +111,7 @@ struct Answer {
     observed: String,
     is_named_by_run: bool,
     is_named_by_experiment: bool,
+    blames_digest: bool,
 }
 
 fn answer(text: &str) -> Answer {
@@ -117,7 +122,9 @@ fn answer(text: &str) -> Answer {
     let experiment = Experiment::of(&parsed(text, &[]).expect("a scenario"), &options);
     let result = experiment.unwrap().seeds(0).run();
     let shown = result.variants[1].shown_run.as_ref().expect("a shown run");
+    let mut bugs = outcome.verdict.deciding_bugs.iter();
     Answer {
+        blames_digest: bugs.any(|it| it.bug == "update-skips-digest"),
         observed: observe(plain, &outcome),
         is_named_by_run: !outcome.verdict.deciding_bugs.is_empty(),
         is_named_by_experiment: shown.rules.iter().any(|rule| rule.is_bug),
@@ -141,6 +148,8 @@ proptest! {
             let both = format!("{}\n{}", old.observed, new.observed);
             prop_assert!(old.is_named_by_run || new.is_named_by_run, "{both}");
             prop_assert!(old.is_named_by_experiment || new.is_named_by_experiment, "{both}");
+        } else {
+            prop_assert!(!new.blames_digest, "{}", new.observed);
         }
     }
 }

@@ -359,3 +359,39 @@ fn a_newer_engine_says_that_its_newest_api_is_not_simulated() {
         assert!(!printed("28.2.2").contains("supports API"), "{line}");
     }
 }
+
+#[test]
+fn a_skipped_digest_is_named_only_if_the_tasks_differ_without_it() {
+    let release = "\
+- {at: 0s, run: docker service create -d --name app example/app:1}
+- {at: 10s, run: docker service update -d --image example/app:2 app}";
+    let later = |steps: &str| on_version("29.7.2", &format!("{release}\n{steps}"));
+
+    assert_eq!(deciding(&later("")), [""; 0]);
+    let repeated = "- {at: 30s, run: docker service update -d --image example/app:2 app}";
+    assert_eq!(deciding(&later(repeated)), [""; 0]);
+    let restarted = "- {at: 30s, kill: app.1}";
+    assert_eq!(deciding(&later(restarted)), [""; 0]);
+
+    // The new task pulls the tag, and so gets a build that nobody has deployed.
+    let moved = format!("- {{at: 25s, push: 'example/app:2'}}\n{restarted}");
+    assert_eq!(deciding(&later(&moved)), ["update-skips-digest"]);
+}
+
+#[test]
+fn a_forgotten_task_is_named_once_a_node_would_take_it() {
+    let scaled = "\
+- {at: 0s, run: docker service create -d --name web --constraint node.labels.disk==ssd nginx}
+- {at: 10s, run: docker service scale -d web=2}";
+    assert_eq!(deciding(&on_version("28.2.2", scaled)), [""; 0]);
+
+    let label = "- {at: 20s, run: docker node update --label-add disk=ssd manager1}";
+    let labelled = on_version("28.2.2", &format!("{scaled}\n{label}"));
+    let replicas = "docker service ls --format '{{.Replicas}}'";
+    assert_eq!(labelled.prints(replicas), "1/2");
+    assert_eq!(deciding(&labelled), ["pending-task-forgotten"]);
+
+    let force = "- {at: 30s, run: docker service update -d --force web}";
+    let forced = on_version("28.2.2", &format!("{scaled}\n{label}\n{force}"));
+    assert_eq!(forced.prints(replicas), "2/2");
+}

@@ -58,8 +58,14 @@ pub(crate) fn description(bug: EngineBug) -> String {
     format!("{}. It happens when {}.", bug.what(), bug.when())
 }
 
-/// Says which versions lack a bug, with the options that try one.
+/// Says which versions lack a bug, with the options that try one, or else what gets round it.
 pub(crate) fn remedy(bug: EngineBug) -> String {
+    if bug == EngineBug::PendingTaskForgotten {
+        return "No known version fixes it. `docker service update --force` replaces such a task, \
+                but also those that run."
+            .to_owned();
+    }
+
     let choosable = [EngineVersion::DOCKER_28, EngineVersion::DOCKER_29];
     let Some(version) = choosable.into_iter().find(|&it| !bug.is_in(it)) else {
         return "No known version fixes it.".to_owned();

@@ -3,16 +3,31 @@
 use super::SwarmRule as Rule;
 use crate::run::moments::TaskMoments;
 use crate::run::report::told_run::ToldRun;
+use crate::state::engine::bugs::EngineBug;
 use crate::state::model::PublishMode;
 use crate::swarm::cause_log::ShutdownReason;
 
-pub(super) fn in_run(run: &ToldRun<'_>) -> Vec<Rule> {
+/// The rules which say that a task is pending only as long as no node fits it.
+const OF_PENDING_TASKS: [Rule; 5] = [
+    Rule::Constraints,
+    Rule::HostPorts,
+    Rule::MaxPerNode,
+    Rule::Pending,
+    Rule::Reservations,
+];
+
+/// Returns the rules that do not hold throughout a run, which these `bugs` have changed.
+pub(super) fn in_run(run: &ToldRun<'_>, bugs: &[EngineBug]) -> Vec<Rule> {
     let moments = run.moments;
     let mut rules = Vec::new();
     for new in moments.tasks.values() {
         if let Some(old) = new.predecessor {
             rules.extend(in_replacement(run, moments.task(old), new));
         }
+    }
+
+    if bugs.contains(&EngineBug::PendingTaskForgotten) {
+        rules.extend(OF_PENDING_TASKS);
     }
 
     // A port in host mode answers whatever the health check says.

@@ -115,12 +115,12 @@ impl FollowedRules {
                 finder.followed.superseded.insert(superseded);
             }
         }
-        finder
-            .followed
-            .superseded
-            .extend(contradictions::in_run(run));
+
+        let bugs = bugs::in_run(run);
+        let contradicted = contradictions::in_run(run, &bugs);
+        finder.followed.superseded.extend(contradicted);
         Self {
-            bugs: bugs::in_run(run),
+            bugs,
             ..finder.followed
         }
     }
@@ -457,7 +457,8 @@ impl<'r> RuleFinder<'r> {
             Reason::NodeDrained | Reason::NodeDown if moments.lost_sight_of(task).is_some() => {
                 self.follow(Rule::OutOfReach);
             }
-            Reason::NodeDrained => self.follow(Rule::Drain),
+            // With the restart condition `none`, no new task waits for the old one.
+            Reason::NodeDrained if restarts(service) => self.follow(Rule::Drain),
             Reason::NodeDown
                 if moments
                     .blamed_setback(id)
@@ -741,6 +742,10 @@ impl<'r> RuleFinder<'r> {
             )
         })
     }
+}
+
+fn restarts(service: &Service) -> bool {
+    service.spec.task.restart.unwrap_or_default().condition != RestartCondition::None
 }
 
 const fn rule_for_hidden_cause(cause: HiddenCause) -> Option<Rule> {
