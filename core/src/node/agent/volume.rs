@@ -149,17 +149,37 @@ fn node_with_newer_copy(
     task: &Task,
     name: &str,
 ) -> Option<NodeId> {
-    let last_user = context
+    let service = task.service_id?;
+    let earlier_tasks = context
         .store
-        .tasks_of_slot(task.service_id?, task.slot_key())
-        .filter(|other| other.id < task.id)
-        .filter(|other| other.status.container.is_some() && mounts_volume(other, name))
-        .last()?;
-    let last_node = last_user.node_id?;
-    let has_other_copy = last_node != node && has_volume(context, last_node, name);
+        .tasks_of_slot(service, task.slot_key())
+        .filter(|other| other.id < task.id);
+    let last_node = *nodes_of_users(earlier_tasks, name).last()?;
+    if last_node == node || !has_volume(context, last_node, name) {
+        return None;
+    }
 
-    // A volume that another task keeps up to date is not an old copy.
-    (has_other_copy && !is_in_use(context, node, name)).then_some(last_node)
+    // A volume that another task keeps up to date is not an old copy. Nor is that of a replica
+    // which has last run here, or has gone from here to the node that this one leaves.
+    let is_taken_over = |other: &Arc<Task>| {
+        let tasks = context.store.tasks_of_slot(service, other.slot_key());
+        let nodes = nodes_of_users(tasks, name);
+        nodes.ends_with(&[node]) || nodes.ends_with(&[node, last_node])
+    };
+    let mut other_replicas = context
+        .store
+        .tasks_of_node(node)
+        .filter(|other| other.service_id == task.service_id && other.slot != task.slot);
+    let is_current = is_in_use(context, node, name) || other_replicas.any(is_taken_over);
+    (!is_current).then_some(last_node)
+}
+
+/// Returns the nodes on which tasks have started with a volume, in their order.
+fn nodes_of_users<'t>(tasks: impl Iterator<Item = &'t Arc<Task>>, name: &str) -> Vec<NodeId> {
+    tasks
+        .filter(|task| task.status.container.is_some() && mounts_volume(task, name))
+        .filter_map(|task| task.node_id)
+        .collect()
 }
 
 fn has_volume(context: &Context, node: NodeId, name: &str) -> bool {

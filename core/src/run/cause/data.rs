@@ -2,6 +2,7 @@
 //! of their nodes.
 
 use super::index::{SwarmCauseIndex, TaskLifecycle};
+use super::mount_users::MountUsers;
 use super::triggers::Trigger;
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
@@ -94,8 +95,11 @@ impl<'s> SwarmCauseIndex<'s> {
     /// Returns the data losses of a service from `since` on, the worst first and then in order of
     /// time.
     pub(crate) fn data_losses(&self, service: ServiceId, since: SimTime) -> Vec<DataLoss<'s>> {
+        let runs_by_slot = self.runs_by_slot(service);
+        let users = MountUsers::new(&runs_by_slot);
+
         let mut losses = Vec::new();
-        for tasks in self.runs_by_slot(service).values() {
+        for tasks in runs_by_slot.values() {
             let tasks = without_latecomers(tasks);
             for (index, life) in tasks.iter().enumerate() {
                 let successor = tasks.get(index + 1).copied();
@@ -103,9 +107,9 @@ impl<'s> SwarmCauseIndex<'s> {
                     match data.place {
                         DataPlace::Mount(mount) => {
                             losses.extend(self.destroyed_data(life, mount));
-                            losses.extend(
-                                successor.and_then(|it| self.data_left_behind(life, it, mount)),
-                            );
+                            losses.extend(successor.and_then(|successor| {
+                                self.data_left_behind(life, successor, mount, &users)
+                            }));
                         }
                         DataPlace::Task { path, .. } => {
                             losses.extend(self.lost_with_task(life, successor, data.kind, path));
@@ -194,6 +198,7 @@ impl<'s> SwarmCauseIndex<'s> {
         life: &TaskLifecycle<'s>,
         successor: &TaskLifecycle<'s>,
         mount: &'s Mount,
+        users: &MountUsers<'_, '_>,
     ) -> Option<DataLoss<'s>> {
         let successor_ran_at = successor.ran_at()?;
         let was_already_destroyed = self
@@ -213,7 +218,7 @@ impl<'s> SwarmCauseIndex<'s> {
         let (message, triggers) = if is_unmounted {
             let triggers = self.last_update(successor, successor.created_at);
             (message::data_unmounted(name, source), triggers)
-        } else if new_node != old_node {
+        } else if new_node != old_node && !users.is_swap(life, successor, mount) {
             let triggers = match life.shutdown_reason() {
                 // Name no cause after a scale-down, because the log does not say why the slot later
                 // got another node.

@@ -6,15 +6,16 @@
 //!
 //! `index` sorts the log by task and by node, `triggers` follows a lost task back to a step, and
 //! `waits` divides the time. `replicas` applies both to the missing tasks of a service, `data`
-//! compares the mounts of each task with those of its successor, and `effects` builds the chain of
-//! each effect. `life` has the history of one task. `report::finding::causes` gives each finding
-//! its chain.
+//! compares the mounts of each task with those of its successor and of the other `mount_users`, and
+//! `effects` builds the chain of each effect. `life` has the history of one task.
+//! `report::finding::causes` gives each finding its chain.
 
 pub(crate) mod command_name;
 mod data;
 mod effects;
 pub(crate) mod index;
 pub(crate) mod life;
+mod mount_users;
 mod replicas;
 pub(crate) mod triggers;
 mod waits;
