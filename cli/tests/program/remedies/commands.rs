@@ -184,7 +184,11 @@ fn a_node_that_shares_its_name_is_named_by_its_id() {
 #[test]
 fn no_command_is_advised_without_a_quorum() {
     let steps = ["crash: worker1", "crash: manager2 then crash: manager3"];
-    let report = follow_run(3, "--replicas 4", &steps);
+    let report = follow_run(
+        3,
+        "--replicas 4 --constraint node.hostname==worker1",
+        &steps,
+    );
     assert!(report.contains("bring back a majority"), "{report}");
     assert!(
         report.contains("3 managers survive the loss of only 1"),

@@ -283,6 +283,10 @@ impl<'s> PitfallFinder<'s> {
         let ServiceMode::Replicated { replicas } = self.service.spec.mode else {
             return None;
         };
+        // Without a leader, docker shows no replicas at all.
+        if !self.swarm.has_leader() {
+            return None;
+        }
 
         let running = || {
             self.tasks()

@@ -139,6 +139,22 @@ fn a_rollback_that_leads_back_to_the_broken_version() {
 }
 
 #[test]
+fn docker_shows_no_replicas_without_a_quorum() {
+    let text = "cluster: {managers: 3, workers: 2}
+steps:
+- run: docker service create -d --name web --replicas 3 --constraint node.role==worker nginx
+- {at: 10s, crash: worker1}
+- {at: 60s, crash: manager2+manager3}";
+    let (_, mut run) = simulation(text, &RunOptions::default());
+    let mut shows_replicas_at = |at_s| {
+        run.run_until(SimTime::from_secs(at_s));
+        stalls::render(&stalls::of(&run)).contains("docker shows")
+    };
+    assert!(shows_replicas_at(50));
+    assert!(!shows_replicas_at(120));
+}
+
+#[test]
 fn more_replicas_than_asked_for() {
     check(
         60,
