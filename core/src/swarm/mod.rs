@@ -18,7 +18,7 @@
 //! have ended, whatever the history limit. `memory` kills the containers that use too much, and
 //! `own_registries` follows the registries that run on its machines. `kept_data` says whether a
 //! service keeps data, and `restart_risk` whether a new task would get it. `restart_loops` finds
-//! the slots whose tasks keep ending.
+//! the slots whose tasks keep ending, and `named_services` the services that one seems to call.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`.
 
@@ -41,6 +41,7 @@ pub(crate) mod log_details;
 mod managers;
 mod membership;
 pub(crate) mod memory;
+pub(crate) mod named_services;
 mod network_joins;
 mod own_registries;
 mod placement_advice;

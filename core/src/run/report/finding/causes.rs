@@ -7,7 +7,7 @@ use crate::base::collections::FlatMap;
 use crate::base::time::SimTime;
 use crate::run::availability::uptime::{self, ServiceUptime};
 use crate::run::cause::{CauseChain, CauseFinder, EffectKind, ServiceSymptom};
-use crate::run::report::verdict::Verdict;
+use crate::run::report::verdict::{Verdict, dependencies};
 use crate::run::simulation::Simulation;
 use crate::swarm::Swarm;
 
@@ -135,8 +135,8 @@ pub(crate) fn explain_findings(run: &Simulation, findings: &mut [RatedFinding]) 
 }
 
 impl Verdict {
-    /// Adds the availability of services since a moment, and the causes of what has gone wrong
-    /// since then.
+    /// Adds the availability of services since a moment, what that takes for granted, and the causes
+    /// of what has gone wrong since then.
     pub(crate) fn note_causes(
         &mut self,
         swarm: &Swarm,
@@ -145,6 +145,8 @@ impl Verdict {
     ) {
         let chains = CauseFinder::new(swarm, since).chains(&uptime, &symptoms(&self.findings));
         self.causes = chains.into_iter().map(Arc::new).collect();
+        self.assumed
+            .extend(dependencies::assumption(swarm, &uptime));
         self.uptime = uptime;
 
         let index = ChainIndex::new(&self.causes);

@@ -172,7 +172,7 @@ assumptions! {
         "docker deploys these services after those whose ports they take; it picks the order at random, and refuses any other",
         "deploy twice, and remove the port from its old service first";
     Calls "calls",
-        "calls are not followed, so these work while their `depends_on` is down",
+        "calls are not followed, so a service keeps answering while one that it needs is down",
         "a `calls` step";
     Placeholder "placeholder", "these unset variables have ordinary values when you deploy", "export them";
     ManagerLabel "manager-label",

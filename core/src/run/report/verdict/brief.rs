@@ -71,6 +71,7 @@ struct BriefDraft {
 /// input may not be what the user thinks.
 const NEVER_FOLDED: &[AssumptionKind] = &[
     AssumptionKind::UnknownData,
+    AssumptionKind::Calls,
     AssumptionKind::NeverPlaced,
     AssumptionKind::ImageVersion,
     AssumptionKind::OlderEngine,

@@ -4,10 +4,12 @@
 //! `of_run` reads a verdict from a simulation, and `assumption` has what it takes for granted.
 //! `failing` says which findings fail it, and `gate` applies accepted findings to that. `sections`
 //! adds it to a full report, and `brief` writes the short one in the order of `ranking`.
-//! `never_placed` finds the passes that have tested nothing.
+//! `never_placed` finds the passes that have tested nothing, and `dependencies` the outages that
+//! would spread to other services.
 
 mod assumption;
 pub(crate) mod brief;
+pub(super) mod dependencies;
 pub(crate) mod failing;
 mod gate;
 pub(crate) mod never_placed;

@@ -9,12 +9,8 @@ use crate::state::context::Context;
 use crate::state::message::risk as message;
 use crate::state::model::{Network, OVERLAY, Service};
 use crate::state::store::Store;
+use crate::swarm::named_services::{answers_to, hosts_in_variables, resolve};
 use crate::tools::advice::rehearse::share_network;
-
-/// Words in the name of a variable which say that its value is the name of a host.
-const HOST_WORDS: [&str; 8] = [
-    "ADDR", "BROKER", "ENDPOINT", "HOST", "SERVER", "UPSTREAM", "URI", "URL",
-];
 
 /// Returns a risk for each existing network that the stack file describes differently. Docker
 /// leaves it unchanged.
@@ -98,14 +94,6 @@ fn overlay_network<'c>(context: &'c Context, id: &str) -> Option<&'c Network> {
         .find(|network| context.ids.text(network.id) == id && network.spec.driver_name == OVERLAY)
 }
 
-/// Whether a service has a name or an alias on a network.
-fn answers_to(service: &Service, network_id: &str, name: &str) -> bool {
-    let attachments = service.spec.task.networks.iter();
-    attachments
-        .filter(|attached| attached.target == network_id)
-        .any(|attached| service.name() == name || attached.aliases.iter().any(|it| it == name))
-}
-
 /// Returns a risk for each service that names another one, in `depends_on` or in a variable, and
 /// that can no longer resolve this name because one of the two has left their network.
 pub(super) fn cut_off(
@@ -160,44 +148,6 @@ fn named_hosts<'s>(service: &'s Service, stack: &str, config: &'s StackConfig) -
             names.extend(written.depends_on());
         }
     }
-
-    let variables = service.spec.task.container.env.iter();
-    for (key, value) in variables.filter_map(|it| it.split_once('=')) {
-        names.extend(hosts_in(key, value));
-    }
+    names.extend(hosts_in_variables(service));
     names
-}
-
-/// Returns the hosts that a variable names. A bare word only counts if the key says so, because a
-/// user or a database is often named like a service.
-fn hosts_in<'v>(key: &str, value: &'v str) -> Vec<&'v str> {
-    let key = key.to_ascii_uppercase();
-    let is_about_hosts = HOST_WORDS.iter().any(|word| key.contains(word));
-
-    let mut hosts = Vec::new();
-    for item in value.split([',', ';', ' ']) {
-        let after_scheme = item.split_once("://").map(|(_, rest)| rest);
-        let authority = after_scheme.unwrap_or(item).split(['/', '?']).next();
-        let address = authority.and_then(|it| it.rsplit(['@', '=']).next());
-        let address = address.unwrap_or_default();
-
-        let (host, port) = address.split_once(':').unwrap_or((address, ""));
-        if is_about_hosts || after_scheme.is_some() || port.parse::<u16>().is_ok() {
-            hosts.push(host.strip_prefix("tasks.").unwrap_or(host));
-        }
-    }
-    hosts
-}
-
-/// Returns the services that answer to a name on the networks of `caller`.
-fn resolve<'c>(
-    context: &'c Context,
-    caller: &'c Service,
-    name: &'c str,
-) -> impl Iterator<Item = &'c Service> {
-    let services = context.store.services().map(|it| &**it);
-    services.filter(move |service| {
-        let mut attachments = caller.spec.task.networks.iter();
-        attachments.any(|attached| answers_to(service, &attached.target, name))
-    })
 }

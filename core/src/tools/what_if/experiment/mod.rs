@@ -3,8 +3,8 @@
 //! `columns` lists the variants, `labels` names them, and `story` tells what they
 //! share. `shown_runs` plays the runs that a report shows, and `playback` those of the playground.
 //! `clients` adds requests to a scenario that has none, from the `first_answers` of its ports on.
-//! `coverage` has the times at which they are sent, `dependencies` says where they would not
-//! show an outage, and `editor` changes the file for the playground. `numbers` has the numbers of a
+//! `coverage` has the times at which they are sent,
+//! and `editor` changes the file for the playground. `numbers` has the numbers of a
 //! variant that can be dragged there. `loops` says when runs with a restart loop end. `premises`
 //! finds the first event of each variant and what it leaves `untried`. `reliance` has the
 //! assumptions behind an answer, `tags` the images that cannot be pulled, and `favourite` says
@@ -13,7 +13,6 @@
 mod clients;
 mod columns;
 mod coverage;
-mod dependencies;
 mod editor;
 mod favourite;
 mod first_answers;
@@ -466,7 +465,7 @@ impl Experiment {
         let premises = &self.premises[index];
 
         let mut verdict = self.verdict(column, outcome);
-        self.add_assumptions(&mut verdict, index, outcome, simulation.swarm());
+        self.add_assumptions(&mut verdict, index, simulation.swarm());
 
         let moments = RunMoments::new(simulation);
         let fates = moments.fates(&premises.event_times, &looping_slots(simulation));
@@ -531,21 +530,12 @@ impl Experiment {
     }
 
     /// Adds what a run of the variant at `index` assumes, and what it leaves open.
-    fn add_assumptions(
-        &self,
-        verdict: &mut Verdict,
-        index: usize,
-        outcome: &Outcome,
-        swarm: &Swarm,
-    ) {
+    fn add_assumptions(&self, verdict: &mut Verdict, index: usize, swarm: &Swarm) {
         let column = &self.variants[index].column;
         verdict.assume(AssumptionKind::Clients, column.tested_entrances().cloned());
         if !column.traffic_edits.is_empty() {
             verdict.assume(AssumptionKind::Capacity, clients::unlimited_images(swarm));
         }
-        verdict
-            .assumed
-            .extend(dependencies::assumption(swarm, &outcome.verdict.uptime));
         verdict.cut_short.extend(column.unknown.iter().cloned());
         if !swarm.kernel.tracks_memory {
             verdict.note_unstated_memory(&swarm.kernel);

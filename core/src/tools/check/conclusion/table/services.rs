@@ -1,11 +1,11 @@
 //! What the specs say of the service in a row: its data, its node, and the services that it needs.
 
 use super::{DataOutcome, ServiceTableRow};
-use crate::base::collections::FlatSet;
 use crate::state::model::{Service, ServiceMode};
 use crate::swarm::container_data::{DataKind, container_data};
 use crate::swarm::kept_data::{KeptData, has_store_image, is_for_data, kept_data};
 use crate::swarm::local_data::has_local_volume;
+use crate::swarm::named_services::named_by;
 use crate::swarm::restart_risk::needs_its_node;
 use crate::swarm::{Entrance, Swarm};
 use crate::tools::advice::rehearse::may_be_one_off;
@@ -24,7 +24,7 @@ impl ServiceTableRow {
             cells: Vec::new(),
             data,
             data_message: data.message(),
-            needs: needed_services(swarm, service.name(), entrances),
+            needs: needed_services(swarm, service, entrances),
             only_node: only_node(swarm, service),
             constraints: service.spec.task.placement.constraints.clone(),
             is_database: keeps_database(service),
@@ -92,12 +92,11 @@ fn only_node(swarm: &Swarm, service: &Service) -> Option<String> {
     (has_other_node && eligible.next().is_none()).then(|| node.hostname().to_owned())
 }
 
-/// Returns the services that a service depends on or calls, the services behind its routes, and the
+/// Returns the services that a service names or calls, the services behind its routes, and the
 /// proxies through which it is reached.
-fn needed_services(swarm: &Swarm, name: &str, entrances: &[Entrance]) -> Vec<String> {
-    let mut needed = FlatSet::<&str>::new();
-    let dependencies = swarm.kernel.dependencies.get(name).into_iter().flatten();
-    needed.extend(dependencies.map(String::as_str));
+fn needed_services(swarm: &Swarm, service: &Service, entrances: &[Entrance]) -> Vec<String> {
+    let name = service.name();
+    let mut needed = named_by(&swarm.kernel, service);
     needed.extend(swarm.proxies.called_by(name));
 
     for entrance in entrances {
