@@ -103,11 +103,12 @@ impl RunInput {
         Self::from_text(text, path, ScenarioAuthor::User, words, request, color)
     }
 
-    /// Generates the scenario for a question that names none.
+    /// Generates the scenario for a question that names none. Its images behave as in the shell.
     fn for_default_swarm(request: &RunRequest<'_>, color: Color) -> io::Result<Option<Self>> {
         let (managers, workers) = request.generated.nodes.unwrap_or(DEFAULT_NODES);
         let text = format!(
             "cluster: {{managers: {managers}, workers: {workers}}}\n\
+             well_known_images: true\n\
              steps:\n  - run: {DEFAULT_SERVICE}\n"
         );
         let words = format!("--nodes {managers}+{workers}");

@@ -3,7 +3,7 @@
 use crate::run_in;
 use crate::variants::what_if::words;
 
-const FILES: [(&str, &str); 19] = [
+const FILES: [(&str, &str); 21] = [
     (
         "taken.yaml",
         "cluster: {managers: 1, workers: [{name: free}, {name: taken, ports_taken: [80]}]}
@@ -70,6 +70,21 @@ steps:
         "services:
   app: {image: app, ports: ['80:80'], depends_on: [db]}
   db: {image: 'postgres:16', environment: {POSTGRES_PASSWORD: x}}",
+    ),
+    (
+        "named.yml",
+        "services:
+  app: {image: app, ports: ['80:80'], environment: {DB_HOST: db, DB_USER: cache}, deploy: {replicas: 2}}
+  db: {image: store}
+  cache: {image: memory}",
+    ),
+    (
+        "shared.yaml",
+        "cluster: {managers: [{name: m, availability: drain}], workers: 2}
+images: {'app:2': {missing: true}}
+steps:
+- run: docker service create -d --name web --replicas 2 --mount src=files,dst=/srv
+    --update-parallelism 2 --update-failure-action rollback app:1",
     ),
     (
         "rollback.yaml",
@@ -241,6 +256,69 @@ fn nodes_reject_a_private_image_without_the_login() {
         ],
         "the nodes have no login",
     );
+}
+
+#[test]
+fn the_answer_says_that_the_calls_to_a_service_in_a_variable_are_not_followed() {
+    ask(
+        "named.yml --if 'kill db.1'",
+        &["db is down*calls are not followed*app needs db*--set calls=named_app,named_db@0s"],
+        "",
+    );
+
+    // A user's name is no host.
+    let text = report("named.yml --seeds 3 --if 'kill cache.1'");
+    assert!(!text.contains("calls are not followed"), "{text}");
+}
+
+#[test]
+fn replicas_that_swap_their_nodes_leave_no_data_behind() {
+    for replicas in [2, 4] {
+        for update in ["--image app:2", "--force"] {
+            let text = report(&format!(
+                "shared.yaml --seeds 20 --all --set web.replicas={replicas} \
+                 --if 'docker service update -d {update} web'"
+            ));
+            let text = in_one_line(text.lines());
+            for claim in ["left behind", "left the data", "old copy"] {
+                assert!(!text.contains(claim), "{text}");
+            }
+        }
+    }
+
+    ask(
+        "shared.yaml --set web.replicas=4 --if 'drain worker1'",
+        &["The data of web is left behind"],
+        "",
+    );
+}
+
+#[test]
+fn a_line_knows_of_its_images_what_the_shell_knows() {
+    for input in ["", "shop.yml "] {
+        ask(
+            &format!("{input}--if 'docker service create -d --name cache rediss'"),
+            &["No such image: rediss"],
+            "",
+        );
+    }
+    ask(
+        "--if 'docker service create -d --name db postgres'",
+        &["db fails again and again"],
+        "",
+    );
+}
+
+#[test]
+fn a_forgotten_task_gets_its_bug_in_place_of_the_rule_that_it_breaks() {
+    let text = report(
+        "--nodes 1+0 --seeds 3 \
+         --if 'drain manager1; tick 20s; docker service scale -d web=4; activate manager1'",
+    );
+    let text = in_one_line(text.lines());
+    assert!(text.contains("Docker bug pending-task-forgotten"), "{text}");
+    assert!(text.contains("docker service update --force"), "{text}");
+    assert!(!text.contains("stays pending until"), "{text}");
 }
 
 #[test]

@@ -1,10 +1,11 @@
-//! The tags that `swarmlab shell` cannot pull, such as `nginx:nosuchtag`, in an experiment.
+//! The images that `swarmlab shell` cannot pull, such as `nginx:nosuchtag` and `rediss`, in an
+//! experiment.
 
 use crate::base::collections::FlatSet;
 use crate::run::console::beginning;
 use crate::run::scenario::{LINE_EDIT, ParsedScenario, Setting, image_words};
 use crate::run::simulation::{RunOptions, Simulation};
-use crate::state::engine::Image;
+use crate::state::engine::{Image, WellKnownImage};
 use crate::state::registry::{declared_image, familiar, image_key, is_missing};
 use crate::swarm::Swarm;
 use crate::swarm::cause_log::CauseEntry;
@@ -36,7 +37,11 @@ pub(super) fn declare_missing(
     let texts = input.files.values().chain(settings).chain([&input.text]);
     let texts: Vec<&str> = texts.map(String::as_str).collect();
 
-    for image in missing_in_shell(image_words(&lines)) {
+    let misspelled = image_words(&lines).filter(|word| WellKnownImage::meant_by(word).is_some());
+    for image in missing_in_shell(image_words(&lines))
+        .into_iter()
+        .chain(misspelled)
+    {
         let name = familiar(image);
         let repository = name.rsplit_once(':').map(|(repository, _)| repository);
         let is_declared = scenario.images.iter().any(|(declared, description)| {
