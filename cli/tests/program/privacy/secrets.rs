@@ -518,7 +518,7 @@ fn the_file_of_a_stack_s_secret_is_hidden() {
 
 #[test]
 fn a_made_up_value_leaves_the_names_of_variables_whole() {
-    let text = "services: {a: {image: 'a:${SHOP_TAG}', environment: {A: $MAILER_API_KEY}}}";
+    let text = "services: {a: {image: 'a:${SHOP_TAG}', environment: {A: '${MAILER_API_KEY:?}'}}}";
     let all = said(
         folder_with("app.yml", text).path(),
         "check app.yml --runs 2 @",

@@ -204,10 +204,49 @@ fn a_refused_stack_leaves_the_others_of_its_folder_their_answer() {
 }
 
 #[test]
+fn a_variable_that_docker_does_not_need_stays_empty_beside_one_that_it_needs() {
+    let project = Project::of(&[(
+        "shop.yml",
+        "services: {web: {image: 'shop:${SHOP_TAG}', environment: ['A=${SHOP_A}', 'Z=${SHOP_Z}']}}",
+    )]);
+    let report = project.words("check shop.yml --runs 20 --no-remedies");
+    assert!(report.contains("without them: SHOP_TAG →"), "{report}");
+    assert!(
+        report.contains("they are empty: SHOP_A, SHOP_Z"),
+        "{report}"
+    );
+}
+
+#[test]
+fn a_generated_label_keeps_the_name_of_its_stack() {
+    let project = Project::of(&[(
+        "shop.yml",
+        "services: {web: {image: nginx, deploy: {placement: {constraints: [node.labels.shop_data==true]}}}}",
+    )]);
+    let report = project.words("plan shop.yml");
+    assert!(report.contains("`shop_data=true` on"), "{report}");
+}
+
+#[test]
+fn a_size_does_not_grow_for_a_task_that_is_larger_than_a_node() {
+    let project = Project::of(&[(
+        "shop.yml",
+        "services: {web: {image: nginx, ports: ['80:80'], deploy: {resources: {reservations: {memory: 64G}}}}}",
+    )]);
+    let report = project.words("size shop.yml");
+    assert!(
+        report.contains("at any size, no node takes web.1"),
+        "{report}"
+    );
+    assert!(report.contains("insufficient resources"), "{report}");
+    assert!(!report.contains("ingress"), "{report}");
+}
+
+#[test]
 fn only_a_plan_is_refused_for_an_unset_tag() {
     let project = Project::of(&[(
         "shop.yml",
-        "services: {web: {image: 'shop:${SHOP_TAG}', ports: ['${SHOP_PORT}:80']}}",
+        "services: {web: {image: 'shop:${SHOP_TAG}', ports: ['80:${SHOP_PORT}']}}",
     )]);
     assert!(
         project
@@ -276,8 +315,8 @@ volumes: {data: {}}";
     expect![[r#"
         Stack shop: 5 to create, 0 to change, 0 to remove
 
-        Generated cluster: 3 managers and 8 workers on Docker 28.2.2, each with 4 CPUs and 64GiB; db=true on
-        manager1, tier=a on 5 nodes, tier=b on store.
+        Generated cluster: 3 managers and 8 workers on Docker 28.2.2, each with 4 CPUs and 64GiB; `db=true`
+        on manager1, `tier=a` on 5 nodes, `tier=b` on store.
 
           ! db and log are single points of failure. Each is down when its node fails.
 

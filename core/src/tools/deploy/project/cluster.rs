@@ -475,7 +475,8 @@ fn describe_labels(nodes: &[NodeSetup]) -> Vec<String> {
             }
         }
         for (key, value) in node.labels.iter().chain(&node.engine_labels) {
-            let label = format!("{key}={value}");
+            // The backticks keep a report from taking the name of the stack out of the label.
+            let label = format!("`{key}={value}`");
             hostnames.entry(label).or_default().push(&node.name);
         }
     }

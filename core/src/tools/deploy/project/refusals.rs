@@ -3,6 +3,7 @@
 
 use super::StackProject;
 use super::files::is_named_for_compose;
+use crate::base::collections::FlatMap;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::go_template::is_unsupported;
 use crate::base::mask::ValueMask;
@@ -15,6 +16,9 @@ use crate::tools::deploy::plan::{self, Deployment, PlanOptions};
 
 /// The first port number that is used as a placeholder for an unset variable.
 const FIRST_PORT: usize = 18_000;
+
+/// The values that are made up for unset variables, by their names.
+type Placeholders = FlatMap<String, String>;
 
 /// Why a stack is left out.
 #[derive(Clone, Debug)]
@@ -40,8 +44,10 @@ impl StackProject {
         self.makes_up_variables = true;
     }
 
-    /// Gives placeholders to the unset variables of each stack that docker only accepts with them.
+    /// Gives placeholders to the unset variables without which docker refuses a stack. The others
+    /// stay empty, as they do in a stack that docker takes.
     pub(super) fn generate_unset_variables(&mut self) {
+        let mut placeholder_count = 0;
         for stack in self.stacks.clone() {
             let unset = compose::unset_variables(&self.client, &stack.files);
             if unset.is_empty() || self.refusal(&stack, &self.client).is_none() {
@@ -49,17 +55,49 @@ impl StackProject {
             }
 
             let texts = compose::stack_texts(&self.client, &stack.files).texts;
-            let mut client = self.client.clone();
-            for (index, name) in unset.iter().enumerate() {
-                let number = self.made_up_variables.len() + index;
-                client.set_variable(name, placeholder(name, "", &texts, number));
+            let mut placeholders = Placeholders::new();
+            for name in unset {
+                let value = placeholder(&name, "", &texts, placeholder_count);
+                placeholders.insert(name, value);
+                placeholder_count += 1;
+            }
+            if self
+                .refusal(&stack, &self.client_with(&placeholders))
+                .is_some()
+            {
+                continue;
             }
 
-            if self.refusal(&stack, &client).is_none() {
-                self.client = client;
-                self.made_up_variables.extend(unset);
-            }
+            let names: Vec<String> = placeholders.keys().cloned().collect();
+            self.drop_needless(&stack, &mut placeholders, &names);
+            self.client = self.client_with(&placeholders);
+            self.made_up_variables.extend(placeholders.keys().cloned());
         }
+    }
+
+    /// Removes those of the `names` from the placeholders without which docker still takes a stack.
+    /// Most variables are optional, so it tries them in halves and not one by one.
+    fn drop_needless(&self, stack: &Deployment, placeholders: &mut Placeholders, names: &[String]) {
+        let mut fewer = placeholders.clone();
+        for name in names {
+            fewer.remove(name);
+        }
+
+        if self.refusal(stack, &self.client_with(&fewer)).is_none() {
+            *placeholders = fewer;
+        } else if names.len() > 1 {
+            let (first_half, second_half) = names.split_at(names.len() / 2);
+            self.drop_needless(stack, placeholders, first_half);
+            self.drop_needless(stack, placeholders, second_half);
+        }
+    }
+
+    fn client_with(&self, placeholders: &Placeholders) -> HostShells {
+        let mut client = self.client.clone();
+        for (name, value) in placeholders.iter() {
+            client.set_variable(name, value);
+        }
+        client
     }
 
     /// Skips stacks found in folders that are only meant for Compose, if another stack is left.
