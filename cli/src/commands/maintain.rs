@@ -69,7 +69,7 @@ fn rehearse_and_report(
 
     // The review adds the findings about the stack files, so it has to come before the gate.
     match &review {
-        Some(review) => review.judge(&mut best.verdict, scenario),
+        Some(review) => review.judge_with_lint(&mut best.verdict, scenario),
         None => add_mistakes_of_scenario(&mut best.verdict, scenario, &options),
     }
     gate.decide_what_fails(&mut best.verdict)?;

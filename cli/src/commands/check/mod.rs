@@ -297,7 +297,7 @@ impl ReportRequest for CheckReport<'_> {
 
     fn review(&self, verdict: &mut Verdict) -> io::Result<()> {
         if let Some(review) = &self.review {
-            review.judge_check(verdict, &self.subject.scenario);
+            review.judge_with_lint(verdict, &self.subject.scenario);
         }
         self.gate.decide_what_fails(verdict)
     }

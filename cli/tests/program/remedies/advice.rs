@@ -215,7 +215,11 @@ fn assert_cured<'f>(
             Some("two-writers") if new["review"]["is_obvious"] == true => {
                 "lock its files".to_owned()
             }
-            _ => format!("Cost: {}", text.replace("s_", "")),
+            // A tie decides on which node the tasks are, and an edit of the file draws it anew.
+            _ => match text.split_once(", while ") {
+                Some((harm, _node)) => format!("Cost: {}, while", harm.replace("s_", "")),
+                None => format!("Cost: {}", text.replace("s_", "")),
+            },
         };
         assert!(
             fix.contains(&cost),

@@ -198,3 +198,10 @@ fn the_edits_of_two_fixes_of_a_service_do_not_replace_each_other() {
     let services = format!("{}, {}", database("one"), database("two"));
     assert_fixes_leave_what_is_said(&Owner::of(&services), "check --runs 40");
 }
+
+#[test]
+fn a_mistake_that_a_fix_uncovers_is_named_as_the_next_check_names_it() {
+    let services = "one: {image: nginx}, two: {image: redis, volumes: ['data:/data'], \
+        deploy: {replicas: 2, placement: {constraints: [node.platform.arch == amd64]}}}";
+    assert_fixes_leave_what_is_said(&Owner::of(services), "check --depth 1 --runs 30");
+}

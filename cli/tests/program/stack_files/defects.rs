@@ -112,6 +112,26 @@ fn a_scenario_fails_for_the_mistakes_in_its_specs() {
 }
 
 #[test]
+fn a_stack_file_fails_in_each_rehearsal_for_a_database_that_can_move_or_has_two_writers() {
+    let project = stack(&format!(
+        "db: {{{POSTGRES}, {PASSWORD}, deploy: {{update_config: {{order: start-first}}}}}}"
+    ));
+    for command in ["maintain s.yml", "size s.yml"] {
+        for kind in ["local-volume", "two-writers"] {
+            assert!(fails_for(&project, command, kind), "{command}: {kind}");
+        }
+    }
+}
+
+#[test]
+fn a_maintenance_fails_for_a_service_that_a_mistyped_constraint_keeps_from_running() {
+    let project = stack(
+        "web: {image: nginx, deploy: {placement: {constraints: [node.platform.arch == amd64]}}}",
+    );
+    assert!(fails_for(&project, "maintain s.yml", "short"));
+}
+
+#[test]
 fn a_comment_counts_in_the_file_that_a_scenario_deploys_last() {
     let plain = "services:\n  db:\n    image: mongo:7\n    deploy: {mode: global}\n";
     let commented = plain.replace("db:", "db:  # swarmlab: ignore no-volume");
@@ -525,10 +545,10 @@ proptest! {
     }
 
     #[test]
-    fn check_and_plan_fail_for_each_mistake_of_lint(a in service(81), b in service(82)) {
+    fn each_rehearsal_fails_for_each_mistake_of_lint(a in service(81), b in service(82)) {
         let project = stack(&format!("one: {a}, two: {b}"));
         let mistakes = failing(&project, "lint s.yml");
-        for command in &GATES[..2] {
+        for command in GATES {
             let findings = failing(&project, &format!("{command} s.yml"));
             for mistake in &mistakes {
                 let is_reported = findings.iter().any(|it| it["subject"] == mistake["subject"]);

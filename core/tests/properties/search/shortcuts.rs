@@ -52,7 +52,7 @@ impl ReportRequest for NotingRequest<'_> {
     }
 
     fn review(&self, verdict: &mut Verdict) -> Result<(), Infallible> {
-        self.review.judge_check(verdict, self.scenario);
+        self.review.judge_with_lint(verdict, self.scenario);
         Ok(())
     }
 

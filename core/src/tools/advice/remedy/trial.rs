@@ -95,6 +95,8 @@ pub(crate) struct TrialCluster<'c> {
     /// deployment.
     pub(crate) before: &'c Swarm,
     pub(crate) verdict: &'c Verdict,
+    /// Whether the command updates services, and so can see what the probe of an update sees.
+    pub(crate) plays_updates: bool,
 }
 
 /// What a change makes worse when its service is updated and its nodes are drained.
@@ -177,14 +179,12 @@ impl TrialCluster<'_> {
         let mut advice = self.describe(change);
         advice.costs.extend_from_slice(&probed.costs);
         for added in self.added_findings(finding, change, &after)? {
-            // A plan and a check update the service as the probe does, so they can have seen the
-            // same thing.
             let is_known = |it: &SwarmFinding| {
                 it.kind == added.kind
                     && it.subject == added.subject
                     && it.severity >= added.severity
             };
-            if !probed.update_findings.iter().any(is_known) {
+            if !self.plays_updates || !probed.update_findings.iter().any(is_known) {
                 advice.costs.extend(self.cost_of(added, change));
             }
             advice.adds.push(added.id.clone());

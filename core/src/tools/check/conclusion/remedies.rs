@@ -200,6 +200,7 @@ impl<'s> SearchedCluster<'s> {
             settled: &self.settled,
             before: self.settled.swarm(),
             verdict,
+            plays_updates: true,
         }
     }
 

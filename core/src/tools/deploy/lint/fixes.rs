@@ -340,6 +340,7 @@ impl<'s> StackVersion<'s> {
             settled: &deployed.simulation,
             before: swarm,
             verdict: &verdict,
+            plays_updates: true,
         };
 
         let mut candidates = Vec::new();

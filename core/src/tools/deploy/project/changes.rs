@@ -8,6 +8,7 @@ use crate::run::report::finding::{
     Advice, FindingKind, FindingSeverity, JointTest, RatedFinding, StackEdit, SwarmObserver,
 };
 use crate::run::report::verdict::Verdict;
+use crate::run::report::verdict::failing::FindingGround;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::swarm::Swarm;
@@ -56,6 +57,11 @@ impl RemedyInput for StackReview<'_> {
 
     fn complete(&self, verdict: &mut Verdict, scenario: &ParsedScenario, settled: &Simulation) {
         StackReview::new(self.project, settled.fork()).judge(verdict, scenario);
+
+        // A fix can uncover a further mistake, and `lint` is not asked again.
+        for review in verdict.reviews(&|it| it.ground == FindingGround::Mistake) {
+            review.is_mistake = true;
+        }
     }
 
     fn guessed_stack(&self, service: &str) -> Option<String> {
@@ -225,6 +231,7 @@ impl StackReview<'_> {
             settled: &self.simulation,
             before,
             verdict: &unchanged,
+            plays_updates: self.is_of_deployment,
         };
         // A plan's findings get the remedies for an update, and all others those for a failure.
         let findings = unchanged.findings_to_remedy().into_iter();

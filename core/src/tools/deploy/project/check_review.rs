@@ -1,5 +1,5 @@
-//! What the stack files add to a check: the mistakes that `lint` knows, the findings that rest on
-//! unset variables, and the names of the files.
+//! What the stack files add to a check or a maintenance: the mistakes that `lint` knows, the findings
+//! that rest on unset variables, and the names of the files.
 
 use super::StackReview;
 use crate::docker::compose;
@@ -13,7 +13,7 @@ use crate::run::scenario::ParsedScenario;
 impl StackReview<'_> {
     /// Like [`Self::judge`], but also marks what `lint` calls a mistake, and the findings that may
     /// only follow from an unset variable, and notes what the newest Docker refuses.
-    pub fn judge_check(&self, verdict: &mut Verdict, scenario: &ParsedScenario) {
+    pub fn judge_with_lint(&self, verdict: &mut Verdict, scenario: &ParsedScenario) {
         self.judge(verdict, scenario);
         let refused = refused_by_newest(scenario, &self.simulation.swarm().kernel);
         verdict.assume(AssumptionKind::OlderEngine, refused);
@@ -33,7 +33,7 @@ impl StackReview<'_> {
         }
     }
 
-    /// Marks the finding of a check that a mistake is about, or else adds the mistake.
+    /// Marks the finding that a mistake is about, or else adds the mistake.
     fn note_mistake(&self, verdict: &mut Verdict, mut mistake: RatedFinding) {
         let is_same = |finding: &RatedFinding| {
             let is_same_kind = finding.kind == mistake.kind

@@ -124,7 +124,7 @@ impl ReportRequest for ScenarioRequest<'_> {
 
     fn review(&self, verdict: &mut Verdict) -> Result<(), Infallible> {
         if let Some(review) = &self.review {
-            review.judge_check(verdict, self.scenario);
+            review.judge_with_lint(verdict, self.scenario);
         }
         Ok(())
     }

@@ -7,6 +7,7 @@ use crate::base::plural::counted;
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
 use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, Table, TestCase};
+use crate::run::report::finding::FindingKind;
 use crate::run::report::finding::{RatedFinding, untested};
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::report::verdict::failing::FindingGround;
@@ -133,8 +134,11 @@ fn size_sentence(sizing: &Sizing) -> String {
 /// workers fixes.
 fn headline(sizing: &Sizing) -> String {
     let answer = size_sentence(sizing);
-    let mut findings = sizing.verdict.findings.iter();
-    if let Some(mistake) = findings.find(|it| it.fails && it.ground == FindingGround::Mistake) {
+    let failing = || sizing.verdict.findings.iter().filter(|it| it.fails);
+    // A cluster that is too small is the answer, whatever else fails.
+    if failing().all(|it| it.kind != FindingKind::TooSmall)
+        && let Some(mistake) = failing().find(|it| it.ground == FindingGround::Mistake)
+    {
         return format!("{answer} But {}.", mistake.text);
     }
 

@@ -29,7 +29,7 @@ use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::state::message::finding;
-use crate::tools::advice::rehearse::spec_findings;
+use crate::tools::advice::rehearse::{dead_route_findings, spec_findings};
 use crate::tools::deploy::plan::{self, SettledCluster};
 use search::SizeSearch;
 use trial::PinnedServices;
@@ -222,7 +222,7 @@ pub(crate) fn size_and_deploy(
     let limit = search.limiting_obstacles(&trial)?;
 
     let (unavoidable, mut findings): (_, Vec<_>) = trial.unavoidable()?.into_iter().unzip();
-    findings.extend(spec_warnings(&trial.simulation, &present_scenario));
+    findings.extend(findings_of_specs(&trial.simulation, &present_scenario));
 
     let sizing = Sizing {
         schema_version: SCHEMA_VERSION,
@@ -239,12 +239,14 @@ pub(crate) fn size_and_deploy(
     Ok((sizing.with_findings(findings), trial.simulation))
 }
 
-/// Returns the findings about specs. They have no bearing on the size, so only mistakes fail.
-fn spec_warnings(simulation: &Simulation, scenario: &ParsedScenario) -> Vec<RatedFinding> {
-    spec_findings(simulation.swarm(), scenario, &|_| true)
-        .into_iter()
-        .filter(|it| it.kind.is_of_specs())
-        .collect()
+/// Returns the findings about specs and routes. They have no bearing on the size, so only mistakes
+/// fail.
+fn findings_of_specs(simulation: &Simulation, scenario: &ParsedScenario) -> Vec<RatedFinding> {
+    let swarm = simulation.swarm();
+    let mut findings = spec_findings(swarm, scenario, &|_| true);
+    findings.extend(dead_route_findings(swarm));
+    findings.retain(|it| it.kind.is_of_specs() || it.ground == FindingGround::Mistake);
+    findings
 }
 
 /// Returns the initial [`Verdict`] of a sizing, to which the caller adds the findings. The

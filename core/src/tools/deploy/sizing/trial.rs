@@ -19,10 +19,10 @@ use crate::run::scenario::{Action, ParsedScenario, Step};
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::shell::HostShells;
 use crate::state::message::finding;
-use crate::state::model::{Node, NodeRole, NodeState, TaskName};
+use crate::state::model::{Node, NodeRole, NodeState, Service, TaskName};
 use crate::tools::advice::rehearse::{
     self, FailureDomain, Majority, NodeLossOutcome, SettledCluster, Unplaced, is_possible_for,
-    possible_nodes, without_reads,
+    without_reads,
 };
 use crate::tools::deploy::plan::{self, Deployment};
 
@@ -427,7 +427,8 @@ fn quorum_advice(simulation: &Simulation, lost: &[NodeId], manager_count: usize)
     Some(remedy.to_owned())
 }
 
-/// The services whose constraints no added worker would meet. More workers do not help them.
+/// The services whose constraints or reservations no added worker would meet. More workers do not
+/// help them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PinnedServices {
     services: FlatSet<String>,
@@ -465,9 +466,13 @@ impl PinnedServices {
             .collect();
         for service in context.store.services() {
             let is_possible = is_possible_for(context, service);
-            if !added.iter().any(|node| is_possible(node)) {
+            let can_run = |node: &Node| is_possible(node) && is_large_enough(node, service);
+            if !added.iter().any(|node| can_run(node)) {
+                let fitting = context.store.nodes().filter(|node| can_run(node));
                 pinned.services.insert(service.name().to_owned());
-                pinned.nodes.extend(possible_nodes(context, service));
+                pinned
+                    .nodes
+                    .extend(fitting.map(|it| it.hostname().to_owned()));
             }
         }
 
@@ -482,6 +487,18 @@ impl PinnedServices {
     fn has(&self, service: &str) -> bool {
         self.services.contains(service)
     }
+}
+
+/// Whether a node without other tasks has the CPUs and the memory that a task of a service reserves.
+fn is_large_enough(node: &Node, service: &Service) -> bool {
+    let reserved = &service.spec.task.resources.reservations;
+    let resources = node
+        .description
+        .as_ref()
+        .and_then(|it| it.resources.as_ref());
+    resources.is_none_or(|it| {
+        it.cpu_nano >= reserved.cpu_nano && it.memory_bytes >= reserved.memory_bytes
+    })
 }
 
 /// [`PinnedServices::find`] tries at least twice this many workers, so that each label value that
