@@ -26,7 +26,8 @@ Examples:
 
 Exit codes:
   0  the deployment would succeed
-  1  docker would refuse it, a task could not be placed, or an update would fail or roll back
+  1  docker would refuse it, a task could not be placed, an update would fail or roll back,
+     data would be lost, a route would stop working, or a file has a mistake
   2  invalid arguments or an unreadable file
 With --detailed-exitcode:
   0  no changes
