@@ -186,11 +186,20 @@ fn next_change(run: &Simulation, hosts: &BTreeMap<NodeId, String>) -> Option<Sim
         .min()
 }
 
+/// Whether the process of a container is going to start at a time.
+fn has_start_at(run: &Simulation, hosts: &BTreeMap<NodeId, String>, at: SimTime) -> bool {
+    let agents = hosts.keys().filter_map(|&node| run.swarm().agent(node));
+    let mut containers = agents.flat_map(|agent| agent.containers());
+    containers.any(|it| it.container.started_at == Some(at))
+}
+
 /// A replay, with a frame for each instant at which anything changes.
 pub(super) struct Film {
     pub(super) frames: Vec<FilmFrame>,
     pub(super) hosts: BTreeMap<NodeId, String>,
     pub(super) first_event_at: SimTime,
+    /// Whether a container starts at the very instant of a step.
+    pub(super) has_start_at_step: bool,
     /// The run at its end, and what `swarmlab run` reports of it.
     pub(super) run: Simulation,
     pub(super) outcome: Outcome,
@@ -211,7 +220,10 @@ impl Film {
         let hosts = nodes.map(|it| (it.id, it.hostname().to_owned())).collect();
         let mut frames = Vec::new();
         let mut at = SimTime::ZERO;
+        let mut has_start_at_step = false;
         loop {
+            let is_step = scenario.steps.iter().any(|step| step.at == at);
+            has_start_at_step |= is_step && has_start_at(&run, &hosts, at);
             run.run_until(at);
             frames.push(FilmFrame::new(&run, &hosts));
             if at == end {
@@ -230,6 +242,7 @@ impl Film {
             frames,
             hosts,
             first_event_at: step_times.find(|&at| at > SimTime::ZERO).unwrap(),
+            has_start_at_step,
             run,
             outcome,
         }

@@ -363,6 +363,11 @@ fn assert_report(scenario: &ParsedScenario, without_events: &ParsedScenario) -> 
     for seed in scenario.seed..scenario.seed + u64::from(SEED_COUNT) {
         let (scenario, options) = replay(&experiment, Some(seed));
         let film = Film::new(&scenario, &options, &row_times);
+        // A frame shows the end of its instant. So the film misses a container that a step ends as
+        // it starts, while the report rightly counts that as a task that has run.
+        if film.has_start_at_step {
+            return false;
+        }
         assert_late_starts(&film, &Outcome::of_run(without_events, &options).unwrap());
         films.insert(seed, film);
     }
