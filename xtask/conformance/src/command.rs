@@ -124,9 +124,7 @@ const RANDOM_RUNS: &str = "
 ## Random runs
 
 A program chose 10 to 16 commands and failures for a swarm of four or five nodes. *Unseen* runs were not looked at while the
-model was corrected. Of an earlier unseen sample, 17 of 20 agreed. It has been studied since, so it is in the row `random/seen`,
-and its runs 605, 618 and 621 still differ. Of the 12 runs on Docker 29, 9 agreed when they were new.
-In run 9104, the model now follows the election that it missed then, but not a later update.
+model was corrected. All others were, also those on Docker 29, so they do not show how well it predicts.
 
 A step agrees if some [choices](../reference/choices.md) lead to the real result, and a run is compared
 up to its first step that differs. This is how often free draws give the real result:
