@@ -1917,6 +1917,9 @@ export interface MessageArgs {
   /** An image whose tag has moved on to another build.
    * @example {image}, still in the old build */
   "experiment.outdated_build": { image: string };
+  /** An image whose tasks run several builds of its tag.
+   * @example {image}, in {count} different builds */
+  "experiment.several_builds": { image: string; count: number };
   /** The tasks on nodes without the label of the zones.
    * @example {count} on nodes without the label */
   "experiment.count_unlabelled": { count: number };
@@ -4032,6 +4035,9 @@ export interface MessageArgs {
   /** An update is stuck or paused, or was rolled back.
    * @example The update of {services} is {state} */
   "answer.update_is": { services: Message; state: Message };
+  /** A rollback is stuck or paused.
+   * @example The rollback of {services} is {state} */
+  "answer.rollback_is": { services: Message; state: Message };
   /** How long an update takes, or that it has not ended.
    * @example The update of {services} {result} */
   "answer.update_does": { services: Message; result: Message };

@@ -32,9 +32,11 @@ fn shows(run: &Value, service: &str, cell: &ServiceCell) -> bool {
         .iter()
         .find(|it| it["service"] == service)
         .expect("its uptime");
-    let is_still_down = list(&uptime["outages"])
-        .iter()
-        .any(|it| it["until_ns"].is_null());
+    // A service that the failure keeps from ever starting has no outage, but is down all the same.
+    let is_still_down = uptime["startup_ns"].is_null()
+        || list(&uptime["outages"])
+            .iter()
+            .any(|it| it["until_ns"].is_null());
     let has_finding = |kinds: &[&str]| {
         let findings = list(&run["verdict"]["findings"]);
         findings.iter().any(|finding| {

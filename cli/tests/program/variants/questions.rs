@@ -3,7 +3,7 @@
 use crate::run_in;
 use crate::variants::what_if::words;
 
-const FILES: [(&str, &str); 21] = [
+const FILES: [(&str, &str); 22] = [
     (
         "taken.yaml",
         "cluster: {managers: 1, workers: [{name: free}, {name: taken, ports_taken: [80]}]}
@@ -70,6 +70,15 @@ steps:
         "services:
   app: {image: app, ports: ['80:80'], depends_on: [db]}
   db: {image: 'postgres:16', environment: {POSTGRES_PASSWORD: x}}",
+    ),
+    (
+        "pinned.yml",
+        "services:
+  db:
+    image: postgres:16
+    volumes: ['data:/var/lib/postgresql/data']
+    deploy: {placement: {constraints: [node.hostname == worker1]}}
+volumes: {data: {}}",
     ),
     (
         "named.yml",
@@ -286,11 +295,50 @@ fn replicas_that_swap_their_nodes_leave_no_data_behind() {
         }
     }
 
+    // The volume on a drained node is unused, even if a replica returns to it later.
+    let text = report(
+        "shared.yaml --seeds 20 --all --if 'drain worker1; tick 30s; activate worker1; update web'",
+    );
+    assert!(text.contains("The data of web is left behind."), "{text}");
+}
+
+#[test]
+fn an_error_with_the_id_of_its_task_is_one_ending() {
     ask(
-        "shared.yaml --set web.replicas=4 --if 'drain worker1'",
-        &["The data of web is left behind"],
+        "--nodes 1+0 --if 'kill web.1; tick 2s; docker container prune -f'",
+        &["1 task of web fails with \"No such container: web.1.…\"."],
+        "All 10 runs end this way",
+    );
+}
+
+#[test]
+fn a_paused_rollback_is_not_called_an_update() {
+    ask(
+        "--nodes 1+0 --if 'docker service update -d --image nginx:1.27 web; tick 40s; \
+         docker system prune -af; stop-registry; docker service rollback -d web'",
+        &["The rollback of web is paused"],
         "",
     );
+}
+
+#[test]
+fn tasks_without_a_digest_end_in_different_builds() {
+    ask(
+        "--if 'docker service update -d --no-resolve-image --image nginx:1.27 web; tick 30s; \
+         push nginx:1.27; kill web.1'",
+        &["nginx:1.27, in 2 different builds"],
+        "",
+    );
+}
+
+#[test]
+fn a_service_that_is_never_up_does_not_end_with_all_its_replicas() {
+    let text = report(
+        "pinned.yml --nodes 1+2 --seeds 10 --set well_known_images=true --if 'docker service ls'",
+    );
+    let text = in_one_line(text.lines());
+    assert!(text.contains("db is never up"), "{text}");
+    assert!(!text.contains("db ends with 1/1"), "{text}");
 }
 
 #[test]

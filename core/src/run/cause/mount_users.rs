@@ -5,7 +5,7 @@ use crate::base::collections::FlatMap;
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::state::model::{Mount, SlotKey};
-use crate::swarm::cause_log::TaskEvent;
+use crate::swarm::cause_log::{ShutdownReason, TaskEvent};
 
 /// The time in which a task has run on its node, and was not yet being replaced.
 struct TaskStay<'l, 's> {
@@ -51,6 +51,12 @@ impl<'l, 's> MountUsers<'l, 's> {
         let (Some(old_ran_at), Some(new_ran_at)) = (old.ran_at(), new.ran_at()) else {
             return false;
         };
+        // No replica can take over the copy on a node that is out of service.
+        if let Some(ShutdownReason::NodeDrained | ShutdownReason::NodeDown) = old.shutdown_reason()
+        {
+            return false;
+        }
+
         let others_on = |node: Option<NodeId>| {
             let stays = self.0.get(&node).into_iter().flatten();
             stays.filter(|stay| {

@@ -141,6 +141,8 @@ messages! {
     data_is(services: Message, state: Message) = "The data of {services} is {state}";
     /// An update is stuck or paused, or was rolled back.
     update_is(services: Message, state: Message) = "The update of {services} is {state}";
+    /// A rollback is stuck or paused.
+    rollback_is(services: Message, state: Message) = "The rollback of {services} is {state}";
     /// How long an update takes, or that it has not ended.
     update_does(services: Message, result: Message) = "The update of {services} {result}";
     /// How long a rollback takes that a command has asked for, or that it has not ended.

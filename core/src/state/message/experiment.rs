@@ -269,6 +269,8 @@ messages! {
     other_build(image: &str) = "{image} in a new build";
     /// An image whose tag has moved on to another build.
     outdated_build(image: &str) = "{image}, still in the old build";
+    /// An image whose tasks run several builds of its tag.
+    several_builds(image: &str, count: u64) = "{image}, in {count} different builds";
     /// The tasks on nodes without the label of the zones.
     count_unlabelled(count: u64) = "{count} on nodes without the label";
     /// A job is never updated.

@@ -72,8 +72,8 @@ pub(super) fn note_missed_outages(
         // An entrance without any client has a note of its own.
         if !entrance.periods.is_empty() {
             outcome.cut_short.push(format!(
-                "no requests were sent to {name} during an outage. Add a client under `traffic` \
-                 to test that"
+                "{name} has an outage in which no requests were sent. Add a client under \
+                 `traffic` to test that"
             ));
         }
 

@@ -85,6 +85,7 @@ impl From<FactRecord> for KeptFact {
             place: record.place,
             shape: record.shape,
             exits_with_zero: false,
+            is_looping: false,
             is_rollback: false,
             no_rollback: None,
             has_two_writers: false,

@@ -194,7 +194,15 @@ fn on_failures(sentence: &str, film: &Film) -> Option<bool> {
         task.spec.container.healthcheck.is_some()
             && (task.status.state == TaskState::Complete || task.status.err.contains("unhealthy"))
     };
-    let is_stated = |task: &Task| error.map_or(was_unhealthy(task), |it| *it == *task.status.err);
+    // An answer has `…` in place of an ID, which differs between its runs.
+    let is_stated = |task: &Task| match error {
+        Some(error) if error.contains('…') => {
+            let mut parts = error.split('…');
+            parts.all(|part| task.status.err.contains(part))
+        }
+        Some(error) => *error == *task.status.err,
+        None => was_unhealthy(task),
+    };
 
     let slots = film.slots();
     let failed: Vec<_> = slots

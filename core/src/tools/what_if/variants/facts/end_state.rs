@@ -6,7 +6,7 @@
 use super::fact::OutcomeFact;
 use super::placement::counted;
 use super::readings;
-use super::readings::{RunIds, without_volatile_values};
+use super::readings::{RunIds, without_ids, without_volatile_values};
 use super::value::{FactValue, rounded_duration};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::docker::cli::print::{
@@ -40,7 +40,7 @@ pub(super) fn facts(
         facts.extend(listing_facts(swarm, moments, service, &ids));
         if moments.is_complete() {
             facts.extend(departure_facts(service, moments));
-            facts.extend(failed_tasks_fact(swarm, service, moments));
+            facts.extend(failed_tasks_fact(swarm, service, moments, &ids));
         }
         facts.extend(job_facts(swarm, service));
     }
@@ -263,7 +263,10 @@ fn describe_images(
         .filter(|task_image| *task_image != image)
         .collect();
 
-    let mut description = if has_outdated_build(swarm, service) {
+    let build_count = running_build_count(swarm, service);
+    let mut description = if build_count > 1 {
+        message::several_builds(&image, build_count)
+    } else if has_outdated_build(swarm, service) {
         message::outdated_build(&image)
     } else if has_other_build(moments, service) {
         message::other_build(&image)
@@ -342,6 +345,19 @@ fn shown_image(swarm: &Swarm, image: &str) -> String {
     swarm.kernel.mask.text(familiar_image(image)).into_owned()
 }
 
+/// Counts the builds that the tasks with the present image of a service run. Without a digest, each
+/// task gets the build that the tag names at its start.
+fn running_build_count(swarm: &Swarm, service: &Service) -> u64 {
+    let image = &service.spec.task.container.image;
+    let tasks = swarm.kernel.store.tasks_of_service(service.id);
+    let builds: FlatSet<_> = tasks
+        .filter(|task| task.is_wanted() && swarm.is_alive(task))
+        .filter(|task| task.spec.container.image == *image)
+        .filter_map(|task| swarm.container(task.id)?.image.as_ref())
+        .collect();
+    builds.len() as u64
+}
+
 /// Whether another build has been pushed under the tag since the service got its digest.
 fn has_outdated_build(swarm: &Swarm, service: &Service) -> bool {
     let container = &service.spec.task.container;
@@ -375,12 +391,16 @@ fn failed_tasks_fact(
     swarm: &Swarm,
     service: &Service,
     moments: &RunMoments<'_>,
+    ids: &RunIds<'_>,
 ) -> Option<OutcomeFact> {
+    // With the ID of its task, the same error would count as another ending in each run.
+    let with_error = |error| message::with_error(&without_ids(&swarm.kernel.mask.text(error), ids));
+
     let failures = moments.task_failures(service);
     let last_failure = match *failures.last()? {
-        TriggerKind::Failed(error) => message::with_error(error),
+        TriggerKind::Failed(error) => with_error(error),
         TriggerKind::FailedFor(error, hidden) => {
-            cause::with_hidden_cause(message::with_error(error), hidden.message())
+            cause::with_hidden_cause(with_error(error), hidden.message())
         }
         _ => message::by_health_check(),
     };

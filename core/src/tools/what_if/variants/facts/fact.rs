@@ -72,6 +72,9 @@ pub struct OutcomeFact {
     /// Whether the fact is about a service whose program ends by itself with the exit code 0.
     #[serde(skip)]
     pub(crate) exits_with_zero: bool,
+    /// Whether the fact counts tasks in a restart loop, of which only chance says how many run.
+    #[serde(skip)]
+    pub(crate) is_looping: bool,
     /// Whether the update that the fact is about is a rollback.
     #[serde(skip)]
     pub(crate) is_rollback: bool,
@@ -105,6 +108,7 @@ impl OutcomeFact {
             shape: None,
             is_as_created: false,
             exits_with_zero: false,
+            is_looping: false,
             is_rollback: false,
             no_rollback: None,
             has_two_writers: false,
@@ -198,6 +202,8 @@ impl OutcomeFact {
         self.topic == other.topic
             && course(self) == course(other)
             && self.exits_with_zero == other.exits_with_zero
+            && self.is_looping == other.is_looping
+            && self.is_rollback == other.is_rollback
             && self.has_two_writers == other.has_two_writers
             && (self.topic == FactTopic::Update
                 || self.no_rollback.is_some() == other.no_rollback.is_some())

@@ -156,8 +156,9 @@ fn is_address_or_time(word: &str) -> bool {
     is_overlay_address || is_time
 }
 
-fn without_ids(word: &str, ids: &RunIds<'_>) -> String {
-    word.split(|it: char| !it.is_alphanumeric())
+/// Returns a text with `…` for each ID.
+pub(super) fn without_ids(text: &str, ids: &RunIds<'_>) -> String {
+    text.split(|it: char| !it.is_alphanumeric())
         .filter(|part| ids.contains(part))
-        .fold(word.to_owned(), |word, id| word.replace(id, "…"))
+        .fold(text.to_owned(), |text, id| text.replace(id, "…"))
 }

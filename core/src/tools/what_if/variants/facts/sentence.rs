@@ -98,6 +98,7 @@ pub(crate) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
         Topic::Shortage => answer::lack_replicas(who, count, span(&facts)),
         Topic::Copies => on_copies(&facts, who, count),
         Topic::Data => answer::data_is(who, value),
+        Topic::Update if fact.is_bad && fact.is_rollback => answer::rollback_is(who, value),
         Topic::Update if fact.is_bad => answer::update_is(who, value),
         Topic::Update if fact.is_rollback => answer::rollback_does(who, value),
         Topic::Update => answer::update_does(who, value),
@@ -204,7 +205,7 @@ fn on_final_tasks(fact: &OutcomeFact, who: Message, count: u64, value: Message) 
         answer::keep_exiting(who)
     } else if has_finished(fact) && fact.amount == 0 {
         answer::finish(who, count)
-    } else if fact.is_loop() {
+    } else if fact.is_looping {
         answer::keep_failing(who)
     } else {
         match fact.meaning {

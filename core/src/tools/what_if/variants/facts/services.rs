@@ -308,6 +308,7 @@ impl<'r> FactSource<'r> {
     ) -> OutcomeFact {
         let fact = OutcomeFact {
             is_bad: true,
+            is_looping: shortage.kind == FindingKind::Loop,
             obstacle: details::reason_of(shortage),
             cause: Some(details::reason_or_message(shortage)),
             harm,
@@ -336,6 +337,12 @@ impl<'r> FactSource<'r> {
         let mut failures = UPDATE_FAILURES.to_vec();
         failures.retain(|kind| is_paused || *kind != FindingKind::UpdatePaused);
         if let Some(finding) = self.take_finding(&failures, name) {
+            // That an update "is rolled back" is said of the update, and not of its rollback.
+            fact.is_rollback = finding.kind != FindingKind::RolledBack
+                && matches!(
+                    state,
+                    Some(UpdateState::RollbackStarted | UpdateState::RollbackPaused)
+                );
             self.facts.push(failed_update(fact, finding));
             return;
         }
