@@ -278,7 +278,10 @@ proptest! {
         for first in &verdicts {
             let (mut gated, none) = (first.clone(), AcceptedFindings::default());
             gated.gate(&none, Some(FindingSeverity::Low));
-            let accepted = AcceptedFindings::parse(&none.additions("", &gated, "known")).expect("its own file");
+            // An entry rightly fails for a longer outage than it was written for, which this law is not about.
+            let written = none.additions("", &gated, "known");
+            let unlimited: Vec<&str> = written.lines().filter(|it| !it.contains("up_to:")).collect();
+            let accepted = AcceptedFindings::parse(&unlimited.join("\n")).expect("its own file");
             let known = found([first]);
             for mut other in verdicts.clone() {
                 other.gate(&accepted, Some(FindingSeverity::Low));
