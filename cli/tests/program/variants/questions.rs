@@ -295,6 +295,12 @@ fn replicas_that_swap_their_nodes_leave_no_data_behind() {
         }
     }
 
+    ask(
+        "shared.yaml --if 'docker service update -d --constraint-add node.hostname==worker2 web'",
+        &["The data of web is left behind."],
+        "",
+    );
+
     // The volume on a drained node is unused, even if a replica returns to it later.
     let text = report(
         "shared.yaml --seeds 20 --all --if 'drain worker1; tick 30s; activate worker1; update web'",

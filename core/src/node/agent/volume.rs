@@ -10,7 +10,9 @@ use std::sync::Arc;
 
 use crate::base::ids::{NodeId, TaskId};
 use crate::state::context::{Context, FaultEvent, LeftData, WorkloadTrait};
-use crate::state::model::{LocalVolume, Mount, MountType, SlotKey, Task, TaskSpec, TaskState};
+use crate::state::model::{
+    Availability, LocalVolume, Mount, MountType, NodeState, SlotKey, Task, TaskSpec, TaskState,
+};
 use crate::state::template::expand_templates;
 
 /// The driver of volumes on the node's own disk.
@@ -149,37 +151,47 @@ fn node_with_newer_copy(
     task: &Task,
     name: &str,
 ) -> Option<NodeId> {
-    let service = task.service_id?;
-    let earlier_tasks = context
+    let last_user = context
         .store
-        .tasks_of_slot(service, task.slot_key())
-        .filter(|other| other.id < task.id);
-    let last_node = *nodes_of_users(earlier_tasks, name).last()?;
-    if last_node == node || !has_volume(context, last_node, name) {
-        return None;
-    }
+        .tasks_of_slot(task.service_id?, task.slot_key())
+        .filter(|other| other.id < task.id && has_started_with(other, name))
+        .last()?;
+    let last_node = last_user.node_id?;
+    let has_other_copy = last_node != node && has_volume(context, last_node, name);
 
-    // A volume that another task keeps up to date is not an old copy. Nor is that of a replica
-    // which has last run here, or has gone from here to the node that this one leaves.
-    let is_taken_over = |other: &Arc<Task>| {
-        let tasks = context.store.tasks_of_slot(service, other.slot_key());
-        let nodes = nodes_of_users(tasks, name);
-        nodes.ends_with(&[node]) || nodes.ends_with(&[node, last_node])
-    };
-    let mut other_replicas = context
-        .store
-        .tasks_of_node(node)
-        .filter(|other| other.service_id == task.service_id && other.slot != task.slot);
-    let is_current = is_in_use(context, node, name) || other_replicas.any(is_taken_over);
-    (!is_current).then_some(last_node)
+    // A volume that another task keeps up to date is not an old copy.
+    let is_current =
+        || is_in_use(context, node, name) || is_swap(context, last_user, task, node, name);
+    (has_other_copy && !is_current()).then_some(last_node)
 }
 
-/// Returns the nodes on which tasks have started with a volume, in their order.
-fn nodes_of_users<'t>(tasks: impl Iterator<Item = &'t Arc<Task>>, name: &str) -> Vec<NodeId> {
-    tasks
-        .filter(|task| task.status.container.is_some() && mounts_volume(task, name))
-        .filter_map(|task| task.node_id)
-        .collect()
+/// Whether the `new` task of a slot only swaps nodes with another replica. That one has last run on
+/// `node`, or has gone from there to the node of the `old` task, which can still take it.
+fn is_swap(context: &Context, old: &Task, new: &Task, node: NodeId, name: &str) -> bool {
+    let store = &context.store;
+    let (Some(service), Some(old_node)) = (new.service_id, old.node_id) else {
+        return false;
+    };
+    let takes_tasks = store.node(old_node).is_some_and(|it| {
+        it.spec.availability == Availability::Active && it.status.state == NodeState::Ready
+    });
+    if !takes_tasks || old.spec.placement != new.spec.placement {
+        return false;
+    }
+
+    let mut other_replicas = store
+        .tasks_of_node(node)
+        .filter(|other| other.service_id == new.service_id && other.slot != new.slot);
+    other_replicas.any(|other| {
+        let tasks = store.tasks_of_slot(service, other.slot_key());
+        let users = tasks.filter(|task| has_started_with(task, name));
+        let nodes: Vec<NodeId> = users.filter_map(|task| task.node_id).collect();
+        nodes.ends_with(&[node]) || nodes.ends_with(&[node, old_node])
+    })
+}
+
+fn has_started_with(task: &Task, name: &str) -> bool {
+    task.status.container.is_some() && mounts_volume(task, name)
 }
 
 fn has_volume(context: &Context, node: NodeId, name: &str) -> bool {

@@ -40,8 +40,8 @@ impl<'l, 's> MountUsers<'l, 's> {
     }
 
     /// Whether a replica that moves from the node of `old` to that of `new` only takes the place of
-    /// others: it finds a copy that they have used in its time, and they go on with the one that
-    /// it leaves.
+    /// others: it finds a copy that they have used in its time, and the one that it leaves stays in
+    /// use. Only the time up to the start of `new` counts, so that no later step changes the answer.
     pub(super) fn is_swap(
         &self,
         old: &TaskLifecycle<'_>,
@@ -51,12 +51,6 @@ impl<'l, 's> MountUsers<'l, 's> {
         let (Some(old_ran_at), Some(new_ran_at)) = (old.ran_at(), new.ran_at()) else {
             return false;
         };
-        // No replica can take over the copy on a node that is out of service.
-        if let Some(ShutdownReason::NodeDrained | ShutdownReason::NodeDown) = old.shutdown_reason()
-        {
-            return false;
-        }
-
         let others_on = |node: Option<NodeId>| {
             let stays = self.0.get(&node).into_iter().flatten();
             stays.filter(|stay| {
@@ -66,7 +60,13 @@ impl<'l, 's> MountUsers<'l, 's> {
             })
         };
 
-        others_on(new.node).any(|stay| stay.from < new_ran_at && stay.until >= old_ran_at)
-            && others_on(old.node).any(|stay| stay.until > new_ran_at)
+        let finds_used_copy =
+            others_on(new.node).any(|stay| stay.from < new_ran_at && stay.until >= old_ran_at);
+        let leaves_used_copy =
+            others_on(old.node).any(|stay| (stay.from..stay.until).contains(&new_ran_at));
+        // An update replaces the other tasks too, and the scheduler spreads them as before.
+        let is_respread = old.shutdown_reason() == Some(ShutdownReason::Updated)
+            && old.task.spec.placement == new.task.spec.placement;
+        finds_used_copy && (leaves_used_copy || is_respread)
     }
 }
