@@ -94,7 +94,7 @@ impl StackProject {
 
     fn client_with(&self, placeholders: &Placeholders) -> HostShells {
         let mut client = self.client.clone();
-        for (name, value) in placeholders.iter() {
+        for (name, value) in placeholders {
             client.set_variable(name, value);
         }
         client

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use swarmlab_core::internal::agent::Container;
+use swarmlab_core::internal::agent::{Agent, Container};
 use swarmlab_core::internal::availability::uptime::ServiceUptime;
 use swarmlab_core::internal::context::RecordKind;
 use swarmlab_core::internal::ids::{NodeId, TaskId};
@@ -189,7 +189,7 @@ fn next_change(run: &Simulation, hosts: &BTreeMap<NodeId, String>) -> Option<Sim
 /// Whether the process of a container is going to start at a time.
 fn has_start_at(run: &Simulation, hosts: &BTreeMap<NodeId, String>, at: SimTime) -> bool {
     let agents = hosts.keys().filter_map(|&node| run.swarm().agent(node));
-    let mut containers = agents.flat_map(|agent| agent.containers());
+    let mut containers = agents.flat_map(Agent::containers);
     containers.any(|it| it.container.started_at == Some(at))
 }
 
