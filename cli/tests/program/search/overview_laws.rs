@@ -151,7 +151,10 @@ fn assert_fixes_leave_what_is_said(owner: &Owner, command: &str) {
     let answer = next_report.split("\n\n").nth(1).expect("an answer");
     for line in one_line(answer).split(['✗', '!', '✓']).skip(1) {
         let sentence = without_time(line.trim());
-        let is_harm = !sentence.starts_with("The managers keep") && !sentence.starts_with("Every");
+        // The answer also says what holds, which is no harm that could be left.
+        let is_harm = !sentence.starts_with("The managers keep")
+            && !sentence.starts_with("Every")
+            && !sentence.contains(" kept serving");
         assert!(
             !is_harm || said.iter().any(|it| sentence.starts_with(it)),
             "`{sentence}` was not said:\n{report}\n{next_report}"

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use proptest::prelude::*;
 use swarmlab_core::internal::shell::quoted;
-use swarmlab_core::lab::Lab;
+use swarmlab_core::lab::{Lab, Session};
 
 /// Commands that can run ahead of time.
 const PURE: &[&str] = &[
@@ -71,6 +71,8 @@ fn script(commands: Vec<&'static str>) -> impl Strategy<Value = String> {
         })
 }
 
+const FIRST_LINE_COUNT: usize = 5;
+
 /// The first lines of both streams, and how the container has ended.
 fn result(command: &str, script: &str) -> Vec<String> {
     let mut swarm = Lab::cluster(1, 0).start().expect("a cluster");
@@ -83,28 +85,39 @@ fn result(command: &str, script: &str) -> Vec<String> {
             quoted(script)
         ))
         .expect("it starts");
-    swarm.advance(Duration::from_mins(2));
-    let mut ask = |words: &str| {
+    let ask = |swarm: &mut Session, words: &str| {
         swarm
             .docker(&format!("docker {words} $(docker ps -aqf name=app)"))
             .expect("a container")
     };
-    let (state, logs) = (
-        ask("inspect -f '{{.State.Status}} {{.State.ExitCode}}'").stdout,
-        ask("logs"),
-    );
-    // Containers start at different times, so an endless one is compared by its beginning.
-    let cut = |text: String| {
-        if state.starts_with("exited") {
-            text
-        } else {
-            text.split_inclusive('\n')
-                .filter(|it| it.ends_with('\n'))
-                .take(5)
-                .collect()
+
+    // A long log loses its oldest lines, so the beginning of each stream is read as soon as it is
+    // there.
+    let mut beginnings = [String::new(), String::new()];
+    for _ in 0..12 {
+        swarm.advance(Duration::from_secs(10));
+        let logs = ask(&mut swarm, "logs");
+        for (beginning, text) in beginnings.iter_mut().zip([logs.stdout, logs.stderr]) {
+            if beginning.lines().count() < FIRST_LINE_COUNT {
+                let lines = text.split_inclusive('\n').filter(|it| it.ends_with('\n'));
+                *beginning = lines.take(FIRST_LINE_COUNT).collect();
+            }
         }
+    }
+
+    let state = ask(
+        &mut swarm,
+        "inspect -f '{{.State.Status}} {{.State.ExitCode}}'",
+    )
+    .stdout;
+    // Containers start at different times, so an endless one is compared by its beginning.
+    let [stdout, stderr] = if state.starts_with("exited") {
+        let logs = ask(&mut swarm, "logs");
+        [logs.stdout, logs.stderr]
+    } else {
+        beginnings
     };
-    vec![cut(logs.stdout), cut(logs.stderr), state]
+    vec![stdout, stderr, state]
 }
 
 proptest! {
