@@ -221,12 +221,21 @@ fn assert_cured<'f>(
                 None => format!("Cost: {}", text.replace("s_", "")),
             },
         };
+        // The figures of a cost are those with all fixes, and this one was typed alone.
         assert!(
-            fix.contains(&cost),
+            without_figures(&fix).contains(&without_figures(&cost)),
             "{id}, `{text}`, is no cost in:\n{report}"
         );
     }
     (first_id, first_finding)
+}
+
+pub(crate) fn without_figures(text: &str) -> String {
+    let words = text.split(' ');
+    let kept: Vec<_> = words
+        .filter(|it| !it.starts_with(char::is_numeric))
+        .collect();
+    kept.join(" ")
 }
 
 fn existed_before(finding: &Value, before: &FindingsById) -> bool {

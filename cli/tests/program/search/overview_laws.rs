@@ -8,7 +8,7 @@ use swarmlab_core::internal::check::{Check, CheckPlayer, Findings, ServiceCell, 
 use swarmlab_core::internal::project::CheckedInput;
 use swarmlab_core::simulation::RunOptions;
 
-use crate::remedies::advice::{Owner, one_line, service};
+use crate::remedies::advice::{Owner, one_line, service, without_figures};
 use crate::stack_files::projects::Project;
 
 /// Checks a stack as the playground does, whose findings have a scenario for each cell.
@@ -113,15 +113,6 @@ fn assert_no_finding_is_lost(report: &str, verdict: &Value) {
     }
 }
 
-/// Returns a sentence of an answer without its time, which another sample may not reach.
-fn without_time(sentence: &str) -> String {
-    let words = sentence.split(' ');
-    let kept: Vec<_> = words
-        .filter(|it| !it.starts_with(char::is_numeric))
-        .collect();
-    kept.join(" ")
-}
-
 /// Types all edits of a report into the file, and compares the next answer with what was promised.
 fn assert_fixes_leave_what_is_said(owner: &Owner, command: &str) {
     let (report, verdict) = owner.ask_for_verdict(command);
@@ -144,13 +135,14 @@ fn assert_fixes_leave_what_is_said(owner: &Owner, command: &str) {
         "{report}\n{next_report}"
     );
 
+    // Another sample may not reach the same times.
     let said: Vec<String> = left
         .iter()
-        .map(|it| without_time(&it.as_str().expect("a sentence").replace("s_", "")))
+        .map(|it| without_figures(&it.as_str().expect("a sentence").replace("s_", "")))
         .collect();
     let answer = next_report.split("\n\n").nth(1).expect("an answer");
     for line in one_line(answer).split(['✗', '!', '✓']).skip(1) {
-        let sentence = without_time(line.trim());
+        let sentence = without_figures(line.trim());
         // The answer also says what holds, which is no harm that could be left.
         let is_harm = !sentence.starts_with("The managers keep")
             && !sentence.starts_with("Every")
@@ -161,7 +153,7 @@ fn assert_fixes_leave_what_is_said(owner: &Owner, command: &str) {
         );
     }
     for sentence in said.iter().take(5) {
-        let next = without_time(&one_line(answer));
+        let next = without_figures(&one_line(answer));
         assert!(
             next.contains(sentence),
             "`{sentence}` is not left:\n{report}\n{next_report}"
