@@ -271,11 +271,11 @@
     height: calc(1lh + 16px);
     box-shadow: inset 0 1px var(--line);
     background: var(--wash);
-    font-size: clamp(13px, 0.8vw, 17px);
+    font-size: clamp(13px, 0.8cqw, 17px);
     line-height: 1.31;
   }
   .work.open {
-    height: min(12lh + 16px, 34vh);
+    height: min(12lh + 16px, 34cqh);
   }
   /* The first minute brings its parts in one by one. They keep their room, so that nothing moves when they come. */
   .withheld {

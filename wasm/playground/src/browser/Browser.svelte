@@ -111,7 +111,7 @@
   }
   /* A page without styles is black on white in either theme. */
   .window {
-    height: min(13rem, 24vh);
+    height: min(13rem, 24cqh);
     overflow: auto;
     overflow-wrap: anywhere;
     padding: 0 0.8rem;

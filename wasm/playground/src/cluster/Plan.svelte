@@ -54,8 +54,8 @@
 
 <style>
   dialog {
-    width: min(58rem, calc(100vw - 2rem));
-    max-height: calc(100vh - 3rem);
+    width: min(58rem, calc(100cqw - 2rem));
+    max-height: calc(100cqh - 3rem);
     /* Its options stay under the pointer when the plan gets another length. */
     margin-top: 1.5rem;
     padding-bottom: 0;

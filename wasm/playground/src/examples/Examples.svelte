@@ -34,7 +34,7 @@
 <style>
   dialog {
     width: 42rem;
-    margin-top: 8vh;
+    margin-top: 8cqh;
     padding: 1rem;
     font-size: 14px;
   }
@@ -54,7 +54,7 @@
     margin: 0.5rem 0.55rem;
   }
   ul {
-    max-height: 62vh;
+    max-height: 62cqh;
     margin: 0;
     padding: 0;
     overflow: auto;

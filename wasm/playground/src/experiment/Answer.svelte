@@ -54,7 +54,7 @@
 <style>
   .plate {
     flex: none;
-    padding: 6px clamp(8px, 1.15vw, 22px) 2px;
+    padding: 6px clamp(8px, 1.15cqw, 22px) 2px;
     background: var(--wash);
   }
   .good {
@@ -84,7 +84,7 @@
     display: flex;
     /* Two lines of an answer and three of a note fit in, so that the pictures keep their size. */
     min-height: 2.5em;
-    font-size: clamp(16px, 1.45vw, 40px);
+    font-size: clamp(16px, 1.45cqw, 40px);
     line-height: 1.15;
     overflow-wrap: anywhere;
   }

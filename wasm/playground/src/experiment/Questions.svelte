@@ -82,7 +82,7 @@
 
 <style>
   :global(dialog[open]):has(.groups) {
-    width: min(92rem, 100vw - 2rem);
+    width: min(92rem, 100cqw - 2rem);
   }
   .halves {
     display: flex;

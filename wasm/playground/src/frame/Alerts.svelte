@@ -31,7 +31,7 @@
     z-index: 25;
     display: grid;
     gap: 0.5rem;
-    width: min(24rem, 100vw - 2rem);
+    width: min(24rem, 100cqw - 2rem);
   }
   .alert {
     display: flex;

@@ -2,6 +2,7 @@
   /** The one layout of the page: picture, timeline and console on the left; sentence, main button and sheet on the right. */
   import type { Snippet } from "svelte";
   import Edge from "./Edge.svelte";
+  import { projector } from "./projector.svelte";
   import { frame, type Mode } from "./state.svelte";
 
   interface Props {
@@ -27,6 +28,8 @@
     if (isWide) return dragged ?? SHARES.wide;
     return dragged ?? (mode === "lesson" ? SHARES.lesson : SHARES.usual);
   });
+
+  $effect(() => document.body.style.setProperty("zoom", String(projector.zoom)));
 </script>
 
 <main class:covered={isCovered} class:lecture={isLecture} class:drawer={frame.isDrawerOpen} style:--share="{share}%">
@@ -42,9 +45,9 @@
 <style>
   main {
     /* The main button is as wide as the usual sheet, and keeps to the right when the sheet is wider. */
-    --usual-side: max(26vw, 240px);
+    --usual-side: max(26cqw, 240px);
     --side: max(var(--share), var(--usual-side));
-    --inset: clamp(12px, 1.75vw, 34px);
+    --inset: clamp(12px, 1.75cqw, 34px);
     position: relative;
     flex: 1;
     display: grid;
@@ -75,41 +78,17 @@
   .lecture .right-side {
     box-shadow: 0 -1px var(--line);
   }
-  .lecture :global(:is(.sheet, .board .more)) {
+  .lecture :global(:is(.sheet, .board .more, .steps code)) {
     display: none;
   }
-  /* On a projector of 1920 pixels, no letter has less than 24 of them. */
   @media (min-width: 1100px) {
-    .lecture :global {
-      .narrator.flat .sentence {
-        height: auto;
-        min-height: 12vh;
-        font-size: 1.8vw;
-      }
-      .narrator.flat .steps {
-        grid-template: 4vw 0 / 23% minmax(0, 1fr);
-        margin-block: auto;
-      }
-      .steps button,
-      .plate .names,
-      .plate .names *,
-      .plate .note {
-        font-size: 1.3vw;
-      }
-      .steps code {
-        display: none;
-      }
-      .plate .names {
-        height: 2vw;
-      }
+    .lecture :global(.narrator.flat .sentence) {
+      height: 70px;
+      font-size: 22px;
     }
-  }
-  @media (min-width: 1800px) {
-    :global(.page:has(.lecture) > header) {
-      zoom: 1.5;
-    }
-    .lecture :global(:is(.timeline, .stage)) {
-      zoom: 2;
+    .lecture :global(.narrator.flat .steps) {
+      grid-template-rows: 3.3rem;
+      margin-block: auto;
     }
   }
 

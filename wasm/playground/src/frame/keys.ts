@@ -54,8 +54,8 @@ export function onKey(event: KeyboardEvent, player: Player, acts: Acts) {
   }
 
   const act = keys[event.key];
-  // A letter begins a command, and lands in the console.
-  if (/^[a-z@]$/.test(event.key)) return acts.console();
+  // A letter begins a command, and lands in the console. A lecture has none, and a remote control sends letters, too.
+  if (/^[a-z@]$/.test(event.key) && !projector.isWhole) return acts.console();
   if (!act) return;
   event.preventDefault();
   act();

@@ -77,7 +77,7 @@
     font-weight: 400;
   }
   .question {
-    font-size: clamp(14px, 1.25vw, 24px);
+    font-size: clamp(14px, 1.25cqw, 24px);
     font-weight: 700;
   }
   select {

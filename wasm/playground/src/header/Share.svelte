@@ -122,7 +122,7 @@
     background: var(--raised);
     border: 1px solid var(--line-strong);
     border-radius: 7px;
-    width: min(28rem, 90vw);
+    width: min(28rem, 90cqw);
   }
   .share :global(p) {
     margin: 0 0 0.5rem;

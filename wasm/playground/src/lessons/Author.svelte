@@ -153,7 +153,7 @@
     border-bottom: 1px solid var(--line);
   }
   dialog {
-    width: min(40rem, 94vw);
+    width: min(40rem, 94cqw);
   }
   h1 {
     margin: 0 0 0.5rem;

@@ -111,8 +111,8 @@
 
 <style>
   dialog {
-    width: min(76rem, 94vw);
-    max-height: 94vh;
+    width: min(76rem, 94cqw);
+    max-height: 94cqh;
   }
   header {
     display: flex;

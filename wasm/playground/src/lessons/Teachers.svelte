@@ -57,7 +57,7 @@
     z-index: 30;
     overflow: auto;
     background: var(--paper);
-    padding: 1.5rem max(1.25rem, 50vw - 24rem) 3rem;
+    padding: 1.5rem max(1.25rem, 50cqw - 24rem) 3rem;
   }
   .tools {
     position: sticky;

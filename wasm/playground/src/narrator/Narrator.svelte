@@ -57,10 +57,10 @@
   }
   .sentence {
     display: flex;
-    height: clamp(112px, 23vh, 300px);
+    height: clamp(112px, 23cqh, 300px);
     margin-block: 7px;
     overflow: hidden auto;
-    font-size: clamp(17px, 1.54vw, 40px);
+    font-size: clamp(17px, 1.54cqw, 40px);
     font-weight: 700;
     line-height: 1.36;
     overflow-wrap: anywhere;
@@ -96,7 +96,7 @@
       /* The button is at the foot of the screen, so the text can take its height from the picture. */
       height: auto;
       min-height: 72px;
-      max-height: 40vh;
+      max-height: 40cqh;
       margin-block: 2px;
       font-size: 16px;
     }

@@ -187,7 +187,7 @@
     margin: 0.15em 0;
   }
   pre {
-    max-height: 60vh;
+    max-height: 60cqh;
     white-space: pre-wrap;
     overflow: auto;
     font: 13px/1.4 var(--mono);

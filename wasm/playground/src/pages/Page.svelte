@@ -168,7 +168,7 @@
   }
   /* A lecture shows only the present block, with the words before it. */
   :global(.whole) .reader :global {
-    font-size: max(15px, 1.35vw);
+    font-size: max(15px, 1.35cqw);
 
     .bar,
     .scroll > :not(.article),

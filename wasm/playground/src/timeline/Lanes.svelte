@@ -1,12 +1,14 @@
 <script lang="ts">
   /** The run over time: its steps, a lane for each swarm, and the hand of the clock, which can be dragged. */
   import { JudgedRun } from "../examples/expectations.svelte";
+  import { projector } from "../frame/projector.svelte";
   import { eventText, t } from "../messages";
   import { clock } from "../messages/format";
   import { largest } from "../picture/layout/blocks";
   import { clamp } from "../picture/layout/geometry";
   import type { Player } from "../simulation/player.svelte";
   import { shortened, textWidth } from "../widgets/labels";
+  import { pointOf } from "../widgets/pointer";
   import Lane from "./Lane.svelte";
   import { marksOf, overlap, WORD_SIZE } from "./marks";
   import { numbersAt } from "./numbers";
@@ -37,7 +39,7 @@
   let span = $derived(end / zoom);
   const xOf = (at: number) => clamp((at - from) / span, 0, 1) * width;
   const isInView = (at: number) => from <= at && at <= from + span;
-  const momentAt = (event: MouseEvent) => from + clamp(event.offsetX / width, 0, 1) * span;
+  const momentAt = (event: MouseEvent) => from + clamp(pointOf(event).x / width, 0, 1) * span;
 
   let lanes = $derived.by(() => {
     if (!experiment) return [player.ahead ? stretchesOf(player.ahead, []) : []];
@@ -52,7 +54,10 @@
     experiment?.columns[lane]?.isAnswered === false ? experiment.reached : Infinity;
   let names = $derived(
     (experiment?.columns ?? []).map(({ name }) =>
-      shortened(name, (text) => textWidth(text, WORD_SIZE) <= Math.max(NAMES_WIDTH_MIN, NAMES_SHARE * windowWidth)),
+      shortened(
+        name,
+        (text) => textWidth(text, WORD_SIZE) <= Math.max(NAMES_WIDTH_MIN, (NAMES_SHARE * windowWidth) / projector.zoom),
+      ),
     ),
   );
 

@@ -19,7 +19,7 @@
 
 <style>
   dialog {
-    width: min(70rem, calc(100vw - 2rem));
+    width: min(70rem, calc(100cqw - 2rem));
     font-size: 14px;
   }
   .top {

@@ -1,6 +1,7 @@
 <script lang="ts">
   /** A menu beside what it is about. It lies in the browser's top layer, where the scale of the picture does not reach it. */
   import type { Snippet } from "svelte";
+  import { projector } from "../frame/projector.svelte";
   import { clamp } from "../picture/layout/geometry";
   import { menu } from "./menu";
 
@@ -32,8 +33,8 @@
     ];
     const { x, y } = places.find((at) => at.x === withinX(at.x) && at.y === withinY(at.y)) ?? below;
 
-    element.style.left = `${x}px`;
-    element.style.top = `${withinY(y)}px`;
+    element.style.left = `${x / projector.zoom}px`;
+    element.style.top = `${withinY(y) / projector.zoom}px`;
   }
 
   function show(element: HTMLElement) {
@@ -68,8 +69,8 @@
     inset: auto;
     display: grid;
     width: max-content;
-    max-width: calc(100vw - 12px);
-    max-height: calc(100vh - 12px);
+    max-width: calc(100cqw - 12px);
+    max-height: calc(100cqh - 12px);
     margin: 0;
     padding: 0.3rem;
     border: 1px solid var(--line-strong);

@@ -1,6 +1,8 @@
 <script lang="ts">
   /** A large cluster as cells on a canvas, with a caption for what the pointer is on. */
+  import { projector } from "../../frame/projector.svelte";
   import type { Player } from "../../simulation/player.svelte";
+  import { pointOf } from "../../widgets/pointer";
   import type { Point } from "../layout/geometry";
   import { layout, spotAt } from "./cells";
   import { paint } from "./paint";
@@ -85,7 +87,7 @@
     const context = canvas?.getContext("2d");
     if (!canvas || !context || !player.view || width === 0) return;
 
-    const ratio = devicePixelRatio || 1;
+    const ratio = (devicePixelRatio || 1) * projector.zoom;
     if (canvas.width !== Math.round(width * ratio) || canvas.height !== Math.round(plan.height * ratio)) {
       canvas.width = Math.round(width * ratio);
       canvas.height = Math.round(plan.height * ratio);
@@ -94,8 +96,6 @@
     context.setTransform(ratio, 0, 0, ratio, 0, 0);
     paint(context, plan, scene);
   });
-
-  const pointOf = (event: MouseEvent): Point => ({ x: event.offsetX, y: event.offsetY });
 
   function onclick(event: MouseEvent) {
     const clicked = spotAt(plan, scene, pointOf(event));

@@ -1,6 +1,7 @@
 <script lang="ts">
   /** The people and their requests. Bands and hops lie behind the cards; feeds and dots go over them, up to a task. */
   import type { Requests } from "../../core";
+  import { projector } from "../../frame/projector.svelte";
   import type { Drawing } from "../drawing.svelte";
   import { pathOf } from "../layout/geometry";
   import { placed } from "../place";
@@ -43,7 +44,7 @@
     const context = canvas?.getContext("2d");
     if (!canvas || !context) return;
 
-    const ratio = plan.scale * (devicePixelRatio || 1);
+    const ratio = plan.scale * projector.zoom * (devicePixelRatio || 1);
     const width = Math.round(plan.width * ratio);
     const height = Math.round(plan.height * ratio);
     if (canvas.width !== width || canvas.height !== height) Object.assign(canvas, { width, height });
