@@ -28,6 +28,8 @@ const en = {
   seconds: (count: number) => `${count} s`,
 
   markedDown: "marked as down by the leader",
+  markedDownBriefly: "marked as down",
+  timeoutIn: (left: string) => `timeout in ${left}`,
   held: "Quorum",
   electing: "No leader",
   lost: "Quorum lost",
@@ -117,6 +119,8 @@ export const ko: typeof en = {
   seconds: (count) => `${count}초`,
 
   markedDown: "리더가 다운으로 표시함",
+  markedDownBriefly: "다운으로 표시됨",
+  timeoutIn: (left) => `${left} 뒤 타임아웃`,
   held: "쿼럼 유지",
   electing: "리더 없음",
   lost: "쿼럼 상실",

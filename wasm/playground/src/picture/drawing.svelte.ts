@@ -14,6 +14,8 @@ export class Drawing {
   /** By the numbers of the nodes. */
   readonly seats: Map<number, Seat>;
   readonly racks: FilledRack[];
+  /** The tasks that answer requests in this second. */
+  readonly answering: Set<number | null>;
   readonly #tasksByNode: Map<number | null, Task[]>;
 
   constructor(
@@ -22,6 +24,12 @@ export class Drawing {
   ) {
     this.plan = $derived(plan());
     this.racks = $derived(filledRacks(player, this.plan.racks));
+
+    this.answering = $derived.by(() => {
+      const answered = player.requests.flatMap(({ ways }) => ways.filter(({ fate }) => fate === "ok"));
+      // The requests are those of a whole second, in which a task can have ended.
+      return new Set(answered.map(({ task }) => task).filter((task) => player.running.has(task ?? -1)));
+    });
 
     const nodes = $derived(player.view?.nodes ?? []);
     let lastSeats = new Map<number, Seat>();

@@ -138,6 +138,8 @@ function frame(): Frame {
   const requestsJson = session.requests();
   const requests = requestsJson === lastRequests ? null : (JSON.parse(requestsJson) as Requests[]);
   lastRequests = requestsJson;
+  // The dead ends of the mesh show only once requests have gone there, which is no event.
+  if (requests?.some(({ ways }) => ways.some(({ task }) => task === null))) lastMechanism = null;
 
   const screens = session.screens();
   const next = session.nextNs;

@@ -197,9 +197,11 @@ test("a click on a service or a node explains it, and a node's menu is short and
   await button(page, "web-alb.4 running").click({ trial: true });
 });
 
-test("requests hop through the mesh, and an outage turns the people red", async ({ page }) => {
+test("requests hop through the mesh from a node without a task, and an outage turns the people red", async ({
+  page,
+}) => {
   await open(page, "#playground@10");
-  await expect(page.locator(".hop:not(.fails)")).toHaveAttribute("d", /^M/);
+  await expect(page.locator(".hop.answers")).toHaveCount(2);
   await expect(page.locator(".cross")).toHaveCount(0);
 
   await type(page, "docker service scale -d web-alb=0");

@@ -2,9 +2,15 @@
 import { describe, expect, test } from "vitest";
 import { layOut } from "../../src/picture/layout";
 import { bottom, footOf, right, type Rect, type Size } from "../../src/picture/layout/geometry";
-import { cellAt, LETTER_SIZE, NOTE_HEIGHT, ZONE_HEADING_HEIGHT } from "../../src/picture/layout/plan";
+import {
+  cellAt,
+  LETTER_SIZE,
+  NOTE_HEIGHT,
+  STAMP_LINE_HEIGHT,
+  ZONE_HEADING_HEIGHT,
+} from "../../src/picture/layout/plan";
 import type { NodeOutline, Outline, Plan } from "../../src/picture/layout/plan";
-import { entryPath, feedPath, hopPath, wire } from "../../src/picture/layout/routes";
+import { entryPath, hopPath, wire } from "../../src/picture/layout/routes";
 import { dice } from "../dice";
 
 /** The boxes that the frame gives a picture. */
@@ -96,15 +102,18 @@ function* cardBreaches(node: NodeOutline, outline: Outline, plan: Plan): Generat
   const seat = plan.seats.get(node.key);
   if (!seat) return yield "a node has no card";
 
-  const { card, header, status, tasks, notes, detail } = seat;
+  const { card, header, stamp, tasks, notes, detail } = seat;
   const cells = Array.from({ length: node.taskCount }, (_, index) => cellAt(tasks, index));
   const isNamed = detail.tasks !== "marked";
 
-  if (![header, status, tasks, notes].every((part) => contains(card, part))) yield "a part leaves its card";
+  if (![header, stamp, tasks, notes].every((part) => contains(card, part))) yield "a part leaves its card";
   if (!cells.every((cell) => contains(tasks, cell))) yield "a task is cut off";
-  if (isNamed && node.taskCount > 0 && tasks.cell.width < detail.pitch + outline.taskNameWidth)
+  if (stamp.height < detail.stampLines * STAMP_LINE_HEIGHT) yield "a stamp has no place";
+  const taskNameWidth = outline.taskNameWidth * (detail.isSmall ? 13 / 14 : 1);
+  if (isNamed && node.taskCount > 0 && tasks.cell.width < detail.pitch + taskNameWidth)
     yield "a task's name is cut off";
-  if (detail.hasNodeNames && header.width < node.nameWidth * (isNamed ? 1 : 13 / 15)) yield "a node's name is cut off";
+  if (detail.hasNodeNames && header.width < node.nameWidth * (detail.isSmall ? 13 / 15 : 1))
+    yield "a node's name is cut off";
   if (detail.hasNotes && (notes.height < node.noteCount * NOTE_HEIGHT || notes.width < node.noteWidth))
     yield "a note is cut off";
 }
@@ -151,7 +160,7 @@ function* breaches(outline: Outline, box: Size, plan: Plan): Generator<string, v
   const zones = plan.zones.filter(({ name }) => name !== null).map((zone) => zone.box);
   const bands = [plan.managers, plan.workers, plan.clients[0] ?? plan.registry].filter((band) => !!band);
   const contents = [
-    ...seats.flatMap(({ header, status, tasks, notes }) => [header, status, tasks, notes]),
+    ...seats.flatMap(({ header, stamp, tasks, notes }) => [header, stamp, tasks, notes]),
     ...plan.racks.flatMap(({ caption, slots }) => [caption, slots]),
     ...zones.map((zone) => ({ ...zone, height: ZONE_HEADING_HEIGHT })),
     ...plan.clients,
@@ -166,7 +175,7 @@ function* breaches(outline: Outline, box: Size, plan: Plan): Generator<string, v
   if (outline.registryWidth > 0 && !plan.registry) yield "the registry is missing";
 
   const gaps = bands.slice(1).map((band, index) => band.y - bottom(bands[index] ?? band));
-  if (gaps.some((gap) => gap * plan.scale < 36 - TOLERANCE)) yield "a gap is below 36 px";
+  if (gaps.some((gap) => gap * plan.scale < 22 - TOLERANCE)) yield "a gap is below 22 px";
 
   for (const node of [...outline.managers, ...outline.groups.flatMap((group) => group.nodes)]) {
     yield* cardBreaches(node, outline, plan);
@@ -214,6 +223,17 @@ test("tasks lose their names before nodes do", () => {
   expect(detail(evenCluster(29, 7), TIGHT_BOXES["one of three variants"])).toMatchObject({ hasNodeNames: false });
 });
 
+test("the wires get short before a task loses its name, and not earlier", () => {
+  const gaps = [440, 360, 340, 320, 300, 280].flatMap((height) => {
+    const plan = layOut(evenCluster(3, 3), { width: 336, height });
+    if (!plan?.managers || !plan.workers || plan.seats.get("worker1")?.detail.tasks === "marked") return [];
+    return (plan.workers.y - bottom(plan.managers)) * plan.scale;
+  });
+
+  expect(gaps[0]).toBeGreaterThanOrEqual(36);
+  expect(Math.min(...gaps)).toBeLessThan(36);
+});
+
 test("a few workers stay in one row, even with notes and beside other variants", () => {
   for (const [workerCount, box] of [
     [3, TIGHT_BOXES["one of three variants"]],
@@ -228,7 +248,7 @@ test("a few workers stay in one row, even with notes and beside other variants",
   }
 });
 
-test("among workers in several rows, a request still goes to its card and ends at its task", () => {
+test("among workers in several rows, a request still ends at its card", () => {
   const plan = layOut(evenCluster(20, 3), BOXES["a laptop"]) ?? expect.unreachable();
   const client = plan.clients[0] ?? expect.unreachable();
   const workers = [...plan.seats.values()].filter((seat) => !seat.isManager);
@@ -237,9 +257,6 @@ test("among workers in several rows, a request still goes to its card and ends a
   for (const seat of workers) {
     const door = entryPath(plan, client, seat).at(-1) ?? expect.unreachable();
     expect(door).toEqual(footOf(seat.card));
-
-    const end = feedPath(seat, 2, door).at(-1) ?? expect.unreachable();
-    expect(contains(cellAt(seat.tasks, 2), { ...end, width: 0, height: 0 })).toBe(true);
   }
 });
 

@@ -5,37 +5,61 @@
 import { cheapest, column, NOTHING, recorded, row, space, type Block } from "./blocks";
 import { clamp, type Size } from "./geometry";
 import { managerArrangements } from "./managers";
-import { GAP_MIN, LETTER_SIZE, LETTER_SIZE_MIN, type Detail, type Outline, type Plan } from "./plan";
+import { GAP_MIN, LETTER_SIZE, LETTER_SIZE_MIN, TIGHT_GAP_MIN, type Detail, type Outline, type Plan } from "./plan";
 import { sharedRack } from "./racks";
 import { workerArrangements } from "./workers";
-
-/** A tier is tried only if nothing fits in the tiers before it. Within a tier, the best picture wins. */
-const TIERS: Detail[][] = [
-  [
-    { tasks: "worded", hasNodeNames: true, hasNotes: true, pitch: 24 },
-    { tasks: "named", hasNodeNames: true, hasNotes: true, pitch: 22 },
-  ],
-  [{ tasks: "marked", hasNodeNames: true, hasNotes: true, pitch: 20 }],
-  ...[20, 14].map((pitch): Detail[] => [{ tasks: "marked", hasNodeNames: true, hasNotes: false, pitch }]),
-  ...[14, 10, 7, 5, 4].map((pitch): Detail[] => [{ tasks: "marked", hasNodeNames: false, hasNotes: false, pitch }]),
-];
-
-/** So few workers stay in one row, each with its own heart and band, even if their tasks lose their names for that. */
-const ROW_WORKERS_MAX = 4;
-
-const UNWORDED_MERIT = 0.75;
-const SHARED_RACK_MERIT = 0.8;
-/** More services always share one rack. */
-const RACK_COUNT_MAX = 6;
 
 const SCALE_MIN = LETTER_SIZE_MIN / LETTER_SIZE;
 const SCALE_STEP = 1.06;
 
-/** The top has room for a verdict or the tally, and the sides for requests on their way to a manager. */
-const MARGIN = { top: 13, sides: 13, foot: 6 };
-/** Without people below them, the lowest cards need room for their verdicts. */
-const VERDICT_ROOM = 18;
-const GAP = Math.ceil(GAP_MIN / SCALE_MIN);
+const WORDED: Detail = {
+  tasks: "worded",
+  isSmall: false,
+  hasNodeNames: true,
+  hasNotes: true,
+  stampLines: 2,
+  pitch: 24,
+};
+const NAMED: Detail = { ...WORDED, tasks: "named", pitch: 22 };
+const SMALL: Detail = { ...NAMED, isSmall: true, pitch: 20 };
+const LOW: Detail = { ...SMALL, stampLines: 1 };
+const MARKED: Detail = { ...LOW, tasks: "marked" };
+const BARE: Detail = { ...MARKED, hasNotes: false };
+
+/** One attempt at a picture. Of its details, the one with the best picture wins. */
+interface Tier {
+  details: Detail[];
+  /** The least height of the gaps between the managers, the workers and the people. */
+  gapMin: number;
+  /** Whether the workers may stand in several rows. */
+  mayFold: boolean;
+}
+
+/** Returns the attempts with some details: first with wires of the usual length, and then with short ones. */
+const tiersOf = (details: Detail[], mayFold = true): Tier[] =>
+  [GAP_MIN, TIGHT_GAP_MIN].map((gap) => ({ details, gapMin: Math.ceil(gap / SCALE_MIN), mayFold }));
+
+const namedTiers = (mayFold: boolean) => [...tiersOf([WORDED, NAMED, SMALL], mayFold), ...tiersOf([LOW], mayFold)];
+
+/** Everything else gives way before the tasks lose their names, and again before the nodes do. */
+const TIERS: Tier[] = [
+  ...namedTiers(true),
+  ...[MARKED, BARE, { ...BARE, pitch: 14 }].flatMap((detail) => tiersOf([detail])),
+  ...tiersOf([{ ...BARE, stampLines: 0, pitch: 14 }]),
+  ...[14, 10, 7, 5, 4].flatMap((pitch) => tiersOf([{ ...BARE, hasNodeNames: false, stampLines: 0, pitch }])),
+];
+
+/** So few workers stay in one row if they can, each with its own heart and band. */
+const ROW_WORKERS_MAX = 4;
+
+const UNWORDED_MERIT = 0.75;
+const SMALL_MERIT = 0.62;
+const SHARED_RACK_MERIT = 0.8;
+/** More services always share one rack. */
+const RACK_COUNT_MAX = 6;
+
+/** The top has room for the tally, and the sides for requests on their way to a manager. */
+const MARGIN = { top: 13, sides: 7, foot: 6 };
 /** Tighter gaps than this cost a picture up to a tenth of its score. */
 const EASY_GAP = 84;
 /** In a high box, spare height widens each gap up to this share of it. */
@@ -75,17 +99,14 @@ function outsiders({ clientCount, clientWidth, registryWidth }: Outline, width: 
     : row([...clients, registry], CLIENT_GAP);
 }
 
-const footOf = ({ clientCount, registryWidth }: Outline) =>
-  MARGIN.foot + (clientCount === 0 && registryWidth === 0 ? VERDICT_ROOM : 0);
-
 /** Returns the arrangements that fit the box in some detail. */
-function candidates(outline: Outline, detail: Detail, box: Size, merit: number, mayFold: boolean): Candidate[] {
-  const allWorkers = workerArrangements(outline, detail).filter(({ isFolded }) => mayFold || !isFolded);
+function candidates(outline: Outline, detail: Detail, box: Size, merit: number, tier: Tier): Candidate[] {
+  const allWorkers = workerArrangements(outline, detail).filter(({ isFolded }) => tier.mayFold || !isFolded);
   const fitting: Candidate[] = [];
 
   for (const scale of scalesFor(box)) {
     const width = box.width / scale - 2 * MARGIN.sides;
-    const height = box.height / scale - MARGIN.top - footOf(outline);
+    const height = box.height / scale - MARGIN.top - MARGIN.foot;
     const clients = outsiders(outline, width);
     const clientsMerit = clients.width < outline.clientCount * outline.clientWidth ? 0.7 : 1;
     const possibleWorkers = allWorkers.filter(({ block }) => block.width <= width && block.height <= height);
@@ -96,7 +117,7 @@ function candidates(outline: Outline, detail: Detail, box: Size, merit: number, 
         const bands = [managers.block, workers.block, clients].filter((band) => band !== NOTHING);
         const spare = bands.reduce((rest, band) => rest - band.height, height);
         const gap = Math.min(Math.max(EASY_GAP, GAP_SHARE_MAX * height), spare / Math.max(1, bands.length - 1));
-        if (gap < GAP) continue;
+        if (gap < tier.gapMin) continue;
 
         const air = 0.8 + 0.2 * Math.min(1, gap / EASY_GAP);
         const score = Math.sqrt(scale) * air * merit * managers.merit * workers.merit * clientsMerit;
@@ -108,17 +129,17 @@ function candidates(outline: Outline, detail: Detail, box: Size, merit: number, 
 }
 
 /** Returns the candidates with a rack for each service, and those with one rack for all. */
-function candidatesWithRacks(outline: Outline, detail: Detail, box: Size, mayFold: boolean): Candidate[] {
+function candidatesWithRacks(outline: Outline, detail: Detail, box: Size, tier: Tier): Candidate[] {
   const { racks } = outline;
-  const merit = detail.tasks === "worded" ? 1 : UNWORDED_MERIT;
-  const separate = racks.length <= RACK_COUNT_MAX ? candidates(outline, detail, box, merit, mayFold) : [];
+  const merit = detail.tasks === "worded" ? 1 : detail.isSmall ? SMALL_MERIT : UNWORDED_MERIT;
+  const separate = racks.length <= RACK_COUNT_MAX ? candidates(outline, detail, box, merit, tier) : [];
   if (racks.length <= 1) return separate;
 
   const sharing = { ...outline, racks: [sharedRack(racks)] };
-  return [...separate, ...candidates(sharing, detail, box, merit * SHARED_RACK_MERIT, mayFold)];
+  return [...separate, ...candidates(sharing, detail, box, merit * SHARED_RACK_MERIT, tier)];
 }
 
-function draw({ scale, bands, gap }: Candidate, outline: Outline, box: Size): Plan {
+function draw({ scale, bands, gap }: Candidate, box: Size): Plan {
   const plan: Plan = {
     width: box.width / scale,
     height: box.height / scale,
@@ -134,7 +155,7 @@ function draw({ scale, bands, gap }: Candidate, outline: Outline, box: Size): Pl
   };
 
   const whole = column(bands, gap);
-  const spareHeight = plan.height - MARGIN.top - footOf(outline) - whole.height;
+  const spareHeight = plan.height - MARGIN.top - MARGIN.foot - whole.height;
   whole.place({ x: (plan.width - whole.width) / 2, y: MARGIN.top + spareHeight / 2 }, plan);
   return plan;
 }
@@ -142,16 +163,12 @@ function draw({ scale, bands, gap }: Candidate, outline: Outline, box: Size): Pl
 /** Returns the plan of the most detailed picture that fits, or null if the box is too small for any. */
 export function layOut(outline: Outline, box: Size): Plan | null {
   const workerCount = outline.groups.reduce((sum, group) => sum + group.nodes.length, 0);
-  const unfolded = workerCount <= ROW_WORKERS_MAX ? TIERS.filter((tier) => tier.every((it) => it.hasNotes)) : [];
-  const attempts = [
-    ...unfolded.map((tier) => ({ tier, mayFold: false })),
-    ...TIERS.map((tier) => ({ tier, mayFold: true })),
-  ];
+  const tiers = workerCount <= ROW_WORKERS_MAX ? [...namedTiers(false), ...TIERS] : TIERS;
 
-  for (const { tier, mayFold } of attempts) {
-    const fitting = tier.flatMap((detail) => candidatesWithRacks(outline, detail, box, mayFold));
+  for (const tier of tiers) {
+    const fitting = tier.details.flatMap((detail) => candidatesWithRacks(outline, detail, box, tier));
     const best = cheapest(fitting, ({ score }) => -score);
-    if (best) return draw(best, outline, box);
+    if (best) return draw(best, box);
   }
   return null;
 }

@@ -1,7 +1,7 @@
 /** The ways to arrange the managers: one card that holds the slots, or a box of several in a row or a ring. */
 import { chunks, column, NOTHING, padded, recorded, row, rowLengths, type Block } from "./blocks";
-import { cardRow, cardStyles, spacing, type CardStyle } from "./cards";
-import { isRoomy, type Detail, type NodeOutline, type Outline } from "./plan";
+import { cardRow, cardStyles, spacing, stampPlace, type CardStyle } from "./cards";
+import { isRoomy, STAMP_LINE_HEIGHT, type Detail, type NodeOutline, type Outline } from "./plan";
 import { shelf } from "./racks";
 import type { Arrangement } from "./workers";
 
@@ -12,7 +12,7 @@ const TALLY_ROOM = 18;
 const BOX_WIDTH_MIN = 200;
 
 /** Managers without tasks can make do with small cards, so that the tasks of the workers keep their names. */
-const SMALL: Detail = { tasks: "marked", hasNodeNames: true, hasNotes: true, pitch: 20 };
+const SMALL: Detail = { tasks: "marked", isSmall: true, hasNodeNames: true, hasNotes: true, stampLines: 1, pitch: 20 };
 const SMALL_MERIT = 0.85;
 /** A row and a ring read best. Two rows still face each other; more have no room for wires. */
 const TWO_ROWS_MERIT = 0.9;
@@ -21,31 +21,44 @@ const RING_GAP = 18;
 
 /** Returns the height of the gap in which hearts and votes travel between managers. */
 export function voteRoom(detail: Detail): number {
-  if (detail.tasks !== "marked") return 30;
+  if (!detail.isSmall) return 30;
   return isRoomy(detail) ? 18 : 0;
 }
 
 /** Returns some cards with the shelf beside them, and with the shelf below them. */
 function withShelf(cards: Block, outline: Outline, detail: Detail, width: number): Block[] {
+  const isAlone = outline.managers.length === 1;
   const fitted = (room: number, top: number) => {
     const block = shelf(outline, detail, room - 2 * PADDING);
-    return block === NOTHING ? block : padded(block, { top, sides: PADDING, foot: 6 });
+    return block === NOTHING ? block : padded(block, { top, sides: PADDING, foot: isAlone ? 0 : 6 });
   };
-  const alignment = outline.managers.length > 1 ? "centre" : "start";
+  const alignment = isAlone ? "start" : "centre";
   return [
-    row([cards, fitted(width - cards.width, outline.managers.length > 1 ? 12 : 6)], 0, alignment),
+    row([cards, fitted(width - cards.width, isAlone ? 6 : 12)], 0, alignment),
     column([cards, fitted(width, 0)], 0, alignment),
   ];
 }
 
-/** Records the managers' rectangle. A single manager's card grows to all of it. */
-function asManagers(block: Block, { managers }: Outline): Block {
-  return recorded(block, (rect, plan) => {
-    plan.managers = rect;
+/** Records the box of several managers, at which their wires end. */
+function asBox(block: Block, { managers }: Outline): Block {
+  return recorded(block, (box, plan) => {
+    plan.managers = box;
     for (const { key } of managers) {
       const seat = plan.seats.get(key);
-      if (seat) plan.seats.set(key, { ...seat, dock: rect, card: managers.length === 1 ? rect : seat.card });
+      if (seat) seat.dock = box;
     }
+  });
+}
+
+/** Lets the card of the only manager grow around the shelf. It is then wide enough for a stamp of one line. */
+function asCard(block: Block, { key }: NodeOutline, workerDetail: Detail): Block {
+  const detail: Detail = { ...workerDetail, stampLines: workerDetail.stampLines === 0 ? 0 : 1 };
+  const foot = detail.stampLines * STAMP_LINE_HEIGHT + spacing(detail).foot;
+
+  return recorded(padded(block, { foot }), (card, plan) => {
+    plan.managers = card;
+    const seat = plan.seats.get(key);
+    if (seat) plan.seats.set(key, { ...seat, detail, card, dock: card, stamp: stampPlace(card, detail) });
   });
 }
 
@@ -58,7 +71,7 @@ function ring(managers: NodeOutline[], style: CardStyle): Block {
 
   const width = 3 * style.width + 2 * RING_GAP;
   const sidesY = top.height - 4;
-  const footY = sidesY + Math.max(left.height, right.height) + spacing(style.detail).below;
+  const footY = sidesY + Math.max(left.height, right.height) + voteRoom(style.detail);
 
   return {
     width,
@@ -80,7 +93,7 @@ function inRows(managers: NodeOutline[], style: CardStyle, rowLength: number): A
   if (2 * rowLength >= managers.length) {
     const upper = cardRow(managers.slice(0, -rowLength), style, "down");
     const lower = cardRow(managers.slice(-rowLength), style, "up");
-    return { block: column([upper, lower], below + room), merit: TWO_ROWS_MERIT };
+    return { block: column([upper, lower], Math.max(below, 2 * room)), merit: TWO_ROWS_MERIT };
   }
 
   const rows = chunks(managers, rowLength).map((members) => cardRow(members, style));
@@ -89,23 +102,27 @@ function inRows(managers: NodeOutline[], style: CardStyle, rowLength: number): A
 
 /** Returns the ways to stand the managers' cards, with the padding of their box. */
 function formations({ managers }: Outline, style: CardStyle): Arrangement[] {
-  if (managers.length === 1) return [{ block: cardRow(managers, style), merit: 1 }];
+  if (managers.length === 1) {
+    // `asCard` keeps the place for the stamp, below the shelf.
+    const block = cardRow(managers, { ...style, detail: { ...style.detail, stampLines: 0 } });
+    return [{ block: { ...block, height: block.height - spacing(style.detail).foot }, merit: 1 }];
+  }
 
   const bare = rowLengths(managers.length).map((rowLength) => inRows(managers, style, rowLength));
   const canBeRing = isRoomy(style.detail) && (managers.length === 4 || managers.length === 5);
   if (canBeRing) bare.push({ block: ring(managers, style), merit: 1 });
 
-  const foot = style.detail.tasks === "marked" ? 10 : 24;
   return bare.map(({ block, merit }) => {
     const sides = Math.max(PADDING, (BOX_WIDTH_MIN - block.width) / 2);
-    return { block: padded(block, { top: TALLY_ROOM, sides, foot }), merit };
+    return { block: padded(block, { top: TALLY_ROOM, sides, foot: PADDING }), merit };
   });
 }
 
 /** Returns the arrangements that are at most `width` wide. */
 export function managerArrangements(outline: Outline, detail: Detail, width: number): Arrangement[] {
   const { managers } = outline;
-  if (managers.length === 0) return [{ block: NOTHING, merit: 1 }];
+  const [first] = managers;
+  if (!first) return [{ block: NOTHING, merit: 1 }];
 
   const styles = cardStyles(outline, managers, detail, true);
   const canBeSmall = managers.length > 1 && detail.tasks !== "marked" && managers.every((node) => node.taskCount === 0);
@@ -119,7 +136,8 @@ export function managerArrangements(outline: Outline, detail: Detail, width: num
       const merit = formationMerit * (style.detail === SMALL ? SMALL_MERIT : 1);
       const fitting = withShelf(cards, outline, detail, width).filter((block) => block.width <= width);
       for (const block of fitting.sort((a, b) => a.height - b.height)) {
-        arrangements.push({ block: asManagers(block, outline), merit });
+        const whole = managers.length === 1 ? asCard(block, first, detail) : asBox(block, outline);
+        arrangements.push({ block: whole, merit });
       }
     }
   }

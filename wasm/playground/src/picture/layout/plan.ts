@@ -4,10 +4,12 @@ import { centre, type Point, type Rect, type Size } from "./geometry";
 /** The smallest letters of the picture before it is scaled, and on the screen. */
 export const LETTER_SIZE = 13;
 export const LETTER_SIZE_MIN = 12;
-/** The least height of the gaps above and below the workers, on the screen. */
+/** The least height of the gaps above and below the workers on the screen, and where names need the room. */
 export const GAP_MIN = 36;
+export const TIGHT_GAP_MIN = 22;
 
 export const NOTE_HEIGHT = 19;
+export const STAMP_LINE_HEIGHT = 16;
 export const MENU_WIDTH = 24;
 export const ZONE_HEADING_HEIGHT = 30;
 
@@ -54,8 +56,12 @@ export interface RackOutline {
 export interface Detail {
   /** A task is a mark with its name and its state, a mark with its name, or only a mark. */
   tasks: "worded" | "named" | "marked";
+  /** A small card has small letters, narrow paddings and no menu. */
+  isSmall: boolean;
   hasNodeNames: boolean;
   hasNotes: boolean;
+  /** For how many lines of a stamp the card keeps a place. */
+  stampLines: 0 | 1 | 2;
   /** The height of a row of tasks. */
   pitch: number;
 }
@@ -72,10 +78,10 @@ export interface Seat {
   card: Rect;
   detail: Detail;
   header: Rect;
-  /** The line for the state of one of several managers, whose edges belong to the votes. Other cards have none. */
-  status: Rect;
   tasks: Grid;
   notes: Rect;
+  /** The place that is kept free for the one stamp. */
+  stamp: Rect;
   isManager: boolean;
   /** Where wires end: at the card, or at the box of nodes that share one wire. */
   dock: Rect;

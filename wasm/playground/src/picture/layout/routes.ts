@@ -1,7 +1,7 @@
 /** The paths through the gaps of a plan. Hearts and orders use the upper gap, and requests the lower one. */
 import { bottom, centre, clamp, footOf, right, rounded, swing, topOf, type Point, type Rect } from "./geometry";
 import { voteRoom } from "./managers";
-import { markAt, type Plan, type Seat } from "./plan";
+import type { Plan, Seat } from "./plan";
 
 /** Wires keep this distance from the corners of the managers' box. */
 const CORNER = 24;
@@ -14,16 +14,16 @@ const BESIDE_WIRE = 26;
 const HOP_DEPTH = 24;
 /** A hop leaves and arrives this far beside the band of a card, if the card is wide enough. */
 const BESIDE_BAND = 14;
-/** On a card, a request keeps this distance from the edge and from the marks. */
-const GUTTER = 4;
+/** A request passes a card at this distance. */
+const GUTTER = 3;
 
-/** Returns the wire from the managers down to a worker, or to a box of workers. */
+/** Returns the wire from the managers down to a worker. It ends at the edge of a box, and so spares its heading. */
 export function wireDown({ managers, workers }: Plan, dock: Rect, shift = 0): Point[] {
   if (!managers || !workers) return [];
 
-  const end = { x: topOf(dock).x + clamp(shift, -dock.width / 3, dock.width / 3), y: dock.y };
+  const end = { x: topOf(dock).x + clamp(shift, -dock.width / 3, dock.width / 3), y: workers.y };
   const start = { x: clamp(end.x, managers.x + CORNER, right(managers) - CORNER), y: bottom(managers) };
-  return [...swing(start, { x: end.x, y: workers.y }), end];
+  return swing(start, end);
 }
 
 /** Returns the middle of the side that a manager turns to the others. */
@@ -122,9 +122,8 @@ export function entryPath(plan: Plan, client: Rect, door: Seat): Point[] {
   }
 
   const lane = Math.max(LANE - 1, Math.min(plan.workers.x, door.dock.x) - 2 * LANE);
-  const isFirstClient = client === plan.clients[0];
-  const level = isFirstClient ? source.y : client.y - LANE;
-  const start = isFirstClient ? [source] : [source, { x: source.x, y: level }];
+  const level = client.y - 2 * LANE;
+  const start = [topOf(client), { x: source.x, y: level }];
 
   const isAlone = door.card === door.dock;
   const height = isAlone ? centre(door.card).y : bottom(door.card) + LANE;
@@ -154,25 +153,6 @@ export function hopPath(plan: Plan, door: Seat, host: Seat): Point[] {
   const ascent = ascentTo(plan, host, -shift);
   const arch = swing(descent[0], ascent[0], floorOf(plan) + HOP_DEPTH);
   return [...descent.toReversed(), ...arch, ...ascent];
-}
-
-/** Returns the last part of a request's way: from where it reaches a card, along its edge, to the mark of a task. */
-export function feedPath(host: Seat, index: number, from: Point): Point[] {
-  const mark = markAt(host, index);
-  const { cell } = host.tasks;
-  const radius = 0.4 * cell.height;
-  const isFromBelow = from.y > mark.y;
-  const level = isFromBelow ? Math.min(from.y, bottom(host.card)) - GUTTER : from.y + GUTTER;
-  const start = [from, { x: from.x, y: level }];
-
-  // Marks without names stand side by side, so those of the last row are reached from below.
-  const isInLastRow = level - mark.y < cell.height;
-  if (host.detail.tasks === "marked" && isFromBelow && isInLastRow) {
-    return [...start, { x: mark.x, y: level }, { x: mark.x, y: mark.y + radius }];
-  }
-
-  const x = mark.x - cell.height / 2 - GUTTER;
-  return [...start, { x, y: level }, { x, y: mark.y }, { x: mark.x - radius, y: mark.y }];
 }
 
 /** Returns the line from the registry up to the nodes, and the bracket under those. */

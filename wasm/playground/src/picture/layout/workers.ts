@@ -48,7 +48,7 @@ function groupBlock({ zone, titleWidth, nodes }: GroupOutline, style: CardStyle,
   const padding = {
     top: zone === null ? beside : ZONE_HEADING_HEIGHT,
     sides: Math.max(beside, (headingWidth - cards.width) / 2),
-    foot: Math.max(beside, below / 2),
+    foot: beside,
   };
   return boxed(padded(cards, padding), zone, rows.length > 1 ? nodes : []);
 }

@@ -5,8 +5,7 @@
   import { t } from "../../messages";
   import { textWidth } from "../../widgets/labels";
   import type { Drawing } from "../drawing.svelte";
-  import { LETTER_SIZE, MENU_WIDTH, type Seat } from "../layout/plan";
-  import { nodeNameWidth } from "../outline";
+  import { LETTER_SIZE, type Seat } from "../layout/plan";
   import { placed } from "../place";
   import { texts } from "../texts";
   import Name from "./Name.svelte";
@@ -26,46 +25,41 @@
   }
   let { drawing, node, seat, shared, lit }: Props = $props();
 
-  const BADGE_PADDING = 18;
+  const BADGE_PADDING = 8;
   const POINTED_COUNT_MAX = 2;
 
   let { player } = $derived(drawing);
   let { sight, scene } = $derived(player);
   let { card, detail } = $derived(seat);
-  let isSmall = $derived(detail.tasks === "marked");
+  let { isSmall, stampLines } = $derived(detail);
   let label = $derived(`${node.name}, ${describe(player, node)}`);
 
   let { look, word } = $derived(badgeOf(player, node));
   let isElecting = $derived(sight.facts.quorum?.state !== "held");
-  const fitsStatus = (text: string) => textWidth(text, LETTER_SIZE) <= seat.status.width;
-  let rank = $derived(!isSmall && (isElecting || sight.hasDetails) ? sight.rank(node.id, fitsStatus) : undefined);
-  let hasStatusLine = $derived(seat.status.height > 0);
+  const fits = (text: string) => textWidth(text, LETTER_SIZE) <= seat.stamp.width - BADGE_PADDING;
+  let rank = $derived(!isSmall && (isElecting || sight.hasDetails) ? sight.rank(node.id, fits) : undefined);
   /** A manager that is drained for good has no story that would explain Docker's word. */
-  let aside = $derived.by(() => {
-    const room = hasStatusLine ? seat.status.width : seat.header.width;
-    return (word === "drain" && texts.takesNoTasks.find((text) => textWidth(text, LETTER_SIZE) <= room)) || word;
-  });
-  let badge = $derived(look === "aside" ? (rank ?? aside) : word || rank);
-  let isBadgeInside = $derived(
-    nodeNameWidth(node.name) + textWidth(badge ?? "", LETTER_SIZE, "bold") + BADGE_PADDING + MENU_WIDTH <=
-      seat.header.width,
-  );
+  let aside = $derived((word === "drain" && texts.takesNoTasks.find(fits)) || word);
+  /** Whether the machine is in a state that is news. */
+  let isToned = $derived(!["ready", "aside", "unknown"].includes(look));
 
   let verdict = $derived(scene.stamp(node));
-  let wait = $derived(isSmall && hasStatusLine ? undefined : waitStamp(player, node));
-  let trouble = $derived(detail.tasks === "worded" ? undefined : troubleStamp(player, node, drawing.tasksOn(node.id)));
-  let condition = $derived(conditionStamp(player, node, drawing.tasksOn(node.id)));
-  let isInRows = $derived(!seat.isManager && card !== seat.dock);
-  /** Rows of small cards have room for one label between them, so a badge that does not fit inside takes that place. */
-  let isCrowded = $derived(isSmall && isInRows);
-  let isBadgeBelow = $derived(isCrowded && Boolean(badge) && !isBadgeInside);
   let stamp = $derived.by(() => {
-    if (isBadgeBelow) return undefined;
-    const shownVerdict = isCrowded && verdict?.kind !== "winner" ? undefined : verdict;
-    return shownVerdict ?? wait ?? condition ?? trouble;
+    // Among rows of small cards, only the winners stand out.
+    const isCrowded = detail.tasks === "marked" && !seat.isManager && card !== seat.dock;
+    if (verdict && (!isCrowded || verdict.kind === "winner")) return verdict;
+
+    const tasks = drawing.tasksOn(node.id);
+    const wait = isSmall && seat.facing ? undefined : waitStamp(player, node);
+    const trouble = detail.tasks === "worded" ? undefined : troubleStamp(player, node, tasks);
+    return wait ?? conditionStamp(player, node, tasks) ?? trouble;
   });
-  /** Orders leave a single manager at its lower edge, so its verdict stands above it. */
-  let isOnlyManager = $derived(card === drawing.plan.managers);
+  /** A state that is no news leaves its line to a stamp that needs it. */
+  let badge = $derived.by(() => {
+    if (!isToned && stamp && (stamp === verdict || stampLines < 2)) return undefined;
+    return look === "aside" ? (rank ?? aside) : word || rank;
+  });
+
   /** A stop that is about many nodes points at none of them. */
   let isPointedAt = $derived(player.marked?.nodes.includes(node.id) && player.marked.nodes.length <= POINTED_COUNT_MAX);
   let isLit = $derived(lit.includes(node.name) || player.selectedNode === node.id || (!scene.stop && isPointedAt));
@@ -74,6 +68,7 @@
 <article
   class="card {look}"
   class:small={isSmall}
+  class:toned={isToned}
   class:nameless={!detail.hasNodeNames}
   class:lit={isLit}
   data-verdict={verdict?.kind}
@@ -85,16 +80,8 @@
     <button class="node" title={label} aria-label={texts.explain(node.name)} onclick={() => player.selectNode(node.id)}>
       <strong class:hidden={!detail.hasNodeNames}><Name text={node.name} shared={shared.get(node.name)} /></strong>
     </button>
-    {#if badge && !hasStatusLine && !isBadgeBelow && detail.hasNodeNames && !(isOnlyManager && stamp && !isBadgeInside)}
-      <span class="badge" class:outside={!isBadgeInside}>{badge}</span>
-    {/if}
     {#if !isSmall}<NodeMenuButton {player} {node} />{/if}
   </header>
-  {#if badge && hasStatusLine}<span class="status clipped" title={badge} {@attach placed(seat.status, card)}>
-      {badge}
-    </span>{/if}
-
-  {#if isBadgeBelow && detail.hasNodeNames}<span class="badge below">{badge}</span>{/if}
 
   {#if player.loop?.leader === node.id && hasSeveralManagers(player)}
     <span class="star" role="img" aria-label={t.ranks["leader"]} title={sight.rank(node.id)}>★</span>
@@ -106,7 +93,7 @@
     {@attach placed(seat.tasks, card)}
   >
     {#each drawing.tasksOn(node.id) as task (task.id)}
-      <li><TaskMark {player} {node} {task} form={detail.tasks} {shared} {lit} /></li>
+      <li><TaskMark {player} {node} {task} {detail} isAnswering={drawing.answering.has(task.id)} {shared} {lit} /></li>
     {/each}
   </ul>
 
@@ -114,13 +101,10 @@
     <div {@attach placed(seat.notes, card)}><Notes {player} {node} place="card" width={seat.notes.width} /></div>
   {/if}
 
-  {#if stamp && detail.hasNodeNames}
-    <Stamp
-      {stamp}
-      width={card.width + 2}
-      lineCount={isSmall || isInRows || isOnlyManager ? 1 : 2}
-      isAbove={isOnlyManager}
-    />
+  {#if stampLines > 0 && (badge || stamp)}
+    <div class="foot" {@attach placed(seat.stamp, card)}>
+      <Stamp {badge} {stamp} width={seat.stamp.width} lineCount={stampLines} />
+    </div>
   {/if}
 </article>
 
@@ -134,8 +118,6 @@
     transition: background-color 0.4s;
   }
   .small {
-    --stamp-inset: 4px;
-    --stamp-padding: 0px;
     border-radius: 8px;
   }
   .nameless {
@@ -194,43 +176,8 @@
   strong {
     display: block;
   }
-  .badge {
-    padding: 0 7px;
-    border-radius: 6px;
-    background: var(--tone, var(--raised));
-    color: var(--raised);
-    font-size: 13px;
-    font-weight: 700;
-    line-height: 20px;
-    white-space: nowrap;
-  }
-  :is(.ready, .aside, .unknown) .badge {
-    padding: 0 4px;
-    color: var(--muted);
-    font-weight: 400;
-  }
-  .status {
-    color: var(--tone, var(--muted));
-    font-size: 13px;
-    line-height: 15px;
-  }
-  .down .status {
-    font-weight: 700;
-  }
-  .outside {
-    position: absolute;
-    right: -6px;
-    bottom: calc(100% - 1px);
-    z-index: 3;
-    line-height: 16px;
-  }
-  .below {
-    position: absolute;
-    top: calc(100% - 4px);
-    left: 50%;
-    z-index: 3;
-    translate: -50%;
-    line-height: 15px;
+  .foot {
+    display: flex;
   }
   .star {
     position: absolute;

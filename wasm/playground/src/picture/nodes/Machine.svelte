@@ -10,7 +10,7 @@
 
   let isStopped = $derived(player.view?.stopped_machines.includes(name));
   let status = $derived(isStopped ? t.isStopped : t.joins);
-  let isSmall = $derived(seat.detail.tasks === "marked");
+  let isSmall = $derived(seat.detail.isSmall);
 </script>
 
 <div class="machine" class:small={isSmall} title="{name}: {status}" {@attach placed(seat.card)}>

@@ -1,74 +1,83 @@
 <script lang="ts">
-  /** A verdict, a count of votes or a countdown on the edge of a card or a zone, in room that the plan keeps for it. */
+  /**
+   * The one stamp of a card or a zone, which fills the place that is kept free for it. It has the state of the machine,
+   * and below that a verdict, a count of votes or a countdown.
+   */
   import { textWidth } from "../../widgets/labels";
   import { LETTER_SIZE } from "../layout/plan";
   import { TURN_MS } from "../scene.svelte";
   import type { Stamp } from "./stamps";
 
   interface Props {
-    stamp: Stamp;
-    /** The room for its words. */
+    badge?: string | undefined;
+    stamp: Stamp | undefined;
     width: number;
-    lineCount: 1 | 2;
-    isAbove?: boolean;
+    lineCount: number;
   }
-  let { stamp, width, lineCount, isAbove = false }: Props = $props();
+  let { badge, stamp, width, lineCount }: Props = $props();
 
-  const PADDING = 14;
+  const PADDING = 8;
+  const BOLD_KINDS: Stamp["kind"][] = ["winner", "candidate", "trouble"];
 
   function fits(text: string): boolean {
+    const face = stamp && BOLD_KINDS.includes(stamp.kind) ? "bold" : "plain";
+    const isShort = (line: string) => textWidth(line.trim(), LETTER_SIZE, face) <= width - PADDING;
     const lines = [""];
-    const isShort = (line: string) => textWidth(line.trim(), LETTER_SIZE, "bold") <= width - PADDING;
 
     for (const word of text.split(" ")) {
       if (isShort(`${lines.at(-1)} ${word}`)) lines.push(`${lines.pop()} ${word}`);
       else lines.push(word);
     }
-    return lines.length <= lineCount && lines.every(isShort);
+    return lines.length <= lineCount - (badge ? 1 : 0) && lines.every(isShort);
   }
 
-  let { text, summary, brief } = $derived(stamp);
-  let shown = $derived([text, summary ?? brief, brief].find(fits) ?? /^[✓✗★]/.exec(text)?.[0]);
+  let shown = $derived.by(() => {
+    if (!stamp) return undefined;
+
+    const { text, summary, brief } = stamp;
+    return [text, summary ?? brief, brief, /^[✓✗★]/.exec(text)?.[0] ?? ""].find(fits);
+  });
 </script>
 
-{#if shown}
-  <span
-    class="stamp {stamp.kind}"
-    class:above={isAbove}
-    title={text}
-    style:max-width="{Math.max(width, 28)}px"
-    style:animation-delay="{stamp.turn * TURN_MS}ms"
-    style:--part={stamp.part?.toFixed(2)}
-  >
-    {shown}
-  </span>
-{/if}
+<p class="label" class:badged={badge}>
+  {#if badge}<span class="badge clipped" title={badge}>{badge}</span>{/if}
+  {#if stamp && shown}
+    <span
+      class="stamp {stamp.kind}"
+      title={stamp.text}
+      style:animation-delay="{stamp.turn * TURN_MS}ms"
+      style:--part={stamp.part?.toFixed(2)}
+    >
+      {shown}
+    </span>
+  {/if}
+</p>
 
 <style>
-  .stamp {
-    position: absolute;
-    top: calc(100% - var(--stamp-inset, 10px));
-    left: 50%;
-    z-index: 4;
-    translate: -50%;
-    width: max-content;
-    padding: var(--stamp-padding, 2px) 6px;
-    border-radius: 7px;
-    box-shadow: inset 0 0 0 1px var(--line-strong);
-    background: var(--raised);
-    color: var(--muted);
+  .label {
+    display: grid;
+    width: fit-content;
+    max-width: 100%;
+    margin: auto 0 0;
+    border-radius: 6px;
     font-size: 13px;
-    line-height: 15px;
-    text-align: center;
+    line-height: 16px;
+  }
+  span {
+    padding-inline: 4px;
+    border-radius: inherit;
+    color: var(--muted);
+  }
+  .stamp {
     animation: appear 0.3s backwards;
   }
-  .above {
-    top: -11px;
-    padding-block: 0;
+  .remark,
+  .struck,
+  .compared {
+    background: var(--wash);
   }
   .winner,
   .candidate {
-    box-shadow: none;
     background: var(--good);
     color: var(--paper);
     font-weight: 700;
@@ -77,16 +86,26 @@
     background: var(--accent);
   }
   .trouble {
-    box-shadow: inset 0 0 0 1px var(--down);
     background: var(--down-wash);
     color: var(--down);
     font-weight: 700;
     animation: none;
   }
   .countdown {
-    box-shadow: inset 0 0 0 1px var(--drain-line);
-    background: linear-gradient(90deg, var(--drain-wash) calc(var(--part) * 100%), var(--raised) 0);
+    background: linear-gradient(90deg, var(--drain-wash) calc(var(--part) * 100%), transparent 0);
     color: var(--drain);
-    font-weight: 600;
+  }
+
+  /* A card that is not well has a tone, which colours the whole stamp. */
+  .badged {
+    background: var(--tone);
+  }
+  :global(.toned) .badged span {
+    background: none;
+    color: var(--raised);
+    font-weight: 400;
+  }
+  :global(.toned) .badged .badge {
+    font-weight: 700;
   }
 </style>

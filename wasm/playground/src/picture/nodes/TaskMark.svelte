@@ -14,12 +14,15 @@
     player: Player;
     node: NodeView;
     task: Task;
-    form: Detail["tasks"];
+    detail: Detail;
+    /** Whether it answers requests in this second. */
+    isAnswering: boolean;
     shared: Map<string, number>;
     lit: string[];
   }
-  let { player, node, task, form, shared, lit }: Props = $props();
+  let { player, node, task, detail, isAnswering, shared, lit }: Props = $props();
 
+  let form = $derived(detail.tasks);
   let name = $derived(taskName(task, player.serviceNames));
   let service = $derived(player.serviceNames.get(task.service ?? -1) ?? "");
   let { colour, figure } = $derived(player.liveryOf(task));
@@ -59,6 +62,9 @@
 <button
   class="task {phase} {mark?.kinds ?? ''} {player.overview.emphasis(task.service)}"
   class:bare={form === "marked"}
+  class:small={detail.isSmall}
+  class:answering={isAnswering}
+  class:pulsing={isAnswering && form !== "marked" && player.isPlaying}
   class:gone={isGone || isOver(task)}
   class:lit={lit.includes(service)}
   data-task={task.id}
@@ -94,6 +100,39 @@
     min-width: 0;
     margin-left: 7px;
     font: 14px/20px var(--mono);
+  }
+  .small:not(.bare) {
+    padding: 0 0 0 1px;
+  }
+  .small .name {
+    margin-left: 5px;
+    font-size: 13px;
+  }
+  /* The pulse of a task that answers. It stands still with the clock, and among marks that may be hundreds. */
+  .answering {
+    position: relative;
+  }
+  .answering::before {
+    content: "";
+    position: absolute;
+    width: var(--glyph);
+    height: var(--glyph);
+    border-radius: 50%;
+    background: var(--colour);
+    opacity: 0.25;
+    scale: 1.45;
+  }
+  .bare.answering::before {
+    scale: 1.25;
+  }
+  .pulsing::before {
+    animation: pulse 1s ease-out infinite;
+  }
+  @keyframes pulse {
+    from {
+      opacity: 0.6;
+      scale: 1;
+    }
   }
   .how {
     color: color-mix(in srgb, var(--colour) 55%, var(--ink));

@@ -49,7 +49,7 @@
         {/snippet}
       </MenuButton>
     </div>
-    {#if stamp}<Stamp {stamp} width={box.width} lineCount={1} isAbove />{/if}
+    {#if stamp}<div class="edge"><Stamp {stamp} width={box.width} lineCount={1} /></div>{/if}
   </div>
 {/if}
 
@@ -64,11 +64,14 @@
     font-size: 14px;
     white-space: nowrap;
   }
-  /* Wires pass behind the words. */
-  b,
-  button {
-    z-index: 2;
-    background: var(--wash);
+  /* The wires of the zone's nodes end at its edge, behind the stamp. */
+  .edge {
+    position: absolute;
+    top: -11px;
+    left: 50%;
+    z-index: 4;
+    translate: -50%;
+    width: max-content;
   }
   b {
     margin-right: auto;

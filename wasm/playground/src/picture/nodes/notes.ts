@@ -30,7 +30,7 @@ const WIDTHS = {
   container: 220,
   meter: 164,
   gauge: 104,
-  image: 146,
+  image: 151,
   address: 110,
 };
 /** A card has so many lines about images. Those that it lacks come first. */

@@ -112,9 +112,14 @@ export function waitStamp(player: Player, node: NodeView): Stamp | undefined {
       ? undefined
       : player.timers.find((running) => running.node === node.id);
   if (timer) {
-    const label = timer.message.code === "narration.awaits_boot" ? t.booting : t.narrator.heartbeat;
-    return countdown(player.stop?.at_ns ?? 0, timer.until_ns, (rest) => `${label} ${rest}`);
+    const isBoot = timer.message.code === "narration.awaits_boot";
+    const label = isBoot ? t.booting : t.narrator.heartbeat;
+    const stamp = countdown(player.stop?.at_ns ?? 0, timer.until_ns, (rest) => `${label} ${rest}`);
+    // Below "no power", a bare number would read as the length of the outage.
+    return isBoot ? stamp : { ...stamp, brief: texts.timeoutIn(stamp.brief) };
   }
 
-  return node.state === "down" && !node.has_left ? plain(texts.markedDown, node.state) : undefined;
+  return node.state === "down" && !node.has_left
+    ? { ...plain(texts.markedDown, node.state), summary: texts.markedDownBriefly }
+    : undefined;
 }

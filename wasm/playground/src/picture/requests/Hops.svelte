@@ -1,10 +1,10 @@
 <script lang="ts">
-  /** One request as one dot: into its entry node, through the mesh, and to the task that gets it. */
+  /** One request as one dot: into its entry node, through the mesh, and to the card of the task that gets it. */
   import { untrack } from "svelte";
   import type { RequestSight } from "../../core";
   import type { Drawing } from "../drawing.svelte";
   import { footOf, pathOf, type Point } from "../layout/geometry";
-  import { feedPath, hopPath } from "../layout/routes";
+  import { hopPath } from "../layout/routes";
   import { hasFailed, lastHop } from "../nodes/marks";
   import { isStill, keyframesAlong } from "../wires/flights";
 
@@ -27,18 +27,13 @@
     return feet.map((foot, index) => ({ ...foot, x: foot.x + (feet.length - 1 - 2 * index) * 2 * RADIUS }));
   });
 
-  let points = $derived.by(() => {
-    const place = drawing.placeOf(request.receiver?.task ?? null);
-    const arrival = hop.at(-1);
-    return place && arrival ? [...hop, ...feedPath(place.seat, place.index, arrival)] : hop;
-  });
-  let end = $derived(points.at(-1));
+  let end = $derived(hop.at(-1));
 
   /** The dot travels once, in real time, since the request itself takes a few milliseconds. */
   function travel(dot: HTMLElement) {
     if (isStill()) return undefined;
 
-    const flight = dot.animate(keyframesAlong(untrack(() => points)), { duration: TRAVEL_MS, easing: "ease-in-out" });
+    const flight = dot.animate(keyframesAlong(untrack(() => hop)), { duration: TRAVEL_MS, easing: "ease-in-out" });
     return () => flight.cancel();
   }
 </script>
@@ -52,7 +47,7 @@
 {/snippet}
 
 <svg class="hops layer" aria-hidden="true">
-  <path class:failed={isFailure} d={pathOf(points)} />
+  <path class:failed={isFailure} d={pathOf(hop)} />
   {#if door}{@render station(hop[0], 1, !host)}{/if}
   {#if host}{@render station(hop.at(-1), lastHop(request), true)}{/if}
 </svg>
@@ -72,7 +67,9 @@
   i {
     position: absolute;
     top: -6px;
-    left: -8px;
+    left: -6px;
+    /* The dot ends behind the number of its last station. */
+    z-index: 4;
     width: 12px;
     height: 12px;
     border-radius: 50%;

@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** The people and their requests. Bands and hops lie behind the cards; feeds and dots go over them, up to a task. */
+  /** The people and their requests. A request ends at the edge of a card, where the task that answers it pulses. */
   import type { Requests } from "../../core";
   import { projector } from "../../frame/projector.svelte";
   import type { Drawing } from "../drawing.svelte";
@@ -34,8 +34,6 @@
       return requests ? { rect, requests, ...trafficOf(drawing, roads, requests, rect) } : [];
     });
   });
-
-  const joined = (paths: Set<string>) => [...paths].join("");
 
   const dots = new Dots();
   let canvas: HTMLCanvasElement | undefined = $state();
@@ -86,29 +84,25 @@
 </script>
 
 <svg class="layer" aria-hidden="true">
-  {#each clients as { entries, deadEntries, hops, deadHops, crosses, barrier }, index (index)}
-    <path class="band" d={joined(entries)}><title>{texts.about.band}</title></path>
-    <path class="band blocked" d={joined(deadEntries)} />
-    <path class="hop" d={joined(hops)}><title>{texts.about.hop}</title></path>
-    <path class="hop fails" d={joined(deadHops)}><title>{texts.about.deadEnd}</title></path>
+  {#each clients as { bands, hops, crosses, barrier }, index (index)}
+    {#each bands as [path, state] (path)}
+      <path class="band {state}" d={path}><title>{texts.about.band}</title></path>
+      {#if state === "queues"}<path class="queue" d={path} />{/if}
+    {/each}
+    {#each hops as [path, state] (path)}
+      <path class="hop {state}" d={path}><title>{texts.about[state === "fails" ? "deadEnd" : "hop"]}</title></path>
+    {/each}
     {#if barrier}
-      <path class="band blocked" d={pathOf([barrier.start, barrier.turn])} />
+      <path class="band fails" d={pathOf([barrier.start, barrier.turn])} />
       <path class="barrier" d="M{barrier.turn.x - 30} {barrier.turn.y}h60" />
     {/if}
     {#each crosses as { x, y }, place (place)}<path class="cross" d="M{x - 4} {y - 4}l8 8m0-8-8 8" />{/each}
   {/each}
 </svg>
-<svg class="layer over" aria-hidden="true">
-  {#each clients as { feeds }, index (index)}
-    {#each feeds as { task, paths, state, colour } (task)}
-      <path class="feed {state}" data-feeds={task} style:color={colour} d={joined(paths)} />
-    {/each}
-  {/each}
-</svg>
-<canvas class="layer over" bind:this={canvas} aria-hidden="true"></canvas>
+<canvas class="layer" bind:this={canvas} aria-hidden="true"></canvas>
 
 {#each clients as { rect, requests }, index (index)}
-  <div class="over" {@attach placed(rect)}><Client {player} {requests} /></div>
+  <div {@attach placed(rect)}><Client {player} {requests} /></div>
 {/each}
 
 <style>
@@ -122,36 +116,24 @@
   .hop {
     pointer-events: stroke;
   }
-  .over {
-    z-index: 2;
-  }
-  .hop,
-  .feed {
-    fill: none;
-    stroke: currentColor;
-    stroke-width: 2;
-    stroke-linejoin: round;
-  }
-  .hop {
-    color: var(--faint);
-    stroke-dasharray: 4 3;
-  }
-  .answers {
-    stroke: color-mix(in srgb, currentColor 55%, var(--raised));
-  }
-  .fails {
-    stroke: var(--down);
-    stroke-width: 2.5;
-    stroke-dasharray: 4 3;
-  }
-  .queues {
-    stroke: var(--down);
-    stroke-width: 6;
-    stroke-linecap: round;
-    stroke-dasharray: 0 7;
-  }
-  .blocked {
+  .band:not(.answers) {
     stroke: var(--down-wash);
+  }
+  .queue,
+  .hop {
+    fill: none;
+    stroke: var(--faint);
+    stroke-width: 1.5;
+    stroke-dasharray: 4 3;
+  }
+  .hop.fails {
+    stroke: var(--down);
+    stroke-width: 2;
+  }
+  .queue {
+    stroke: var(--down);
+    stroke-width: 7;
+    stroke-dasharray: 1.5 4;
   }
   .barrier,
   .cross {

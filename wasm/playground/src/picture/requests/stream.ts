@@ -5,7 +5,6 @@
 import type { Fate } from "../../core";
 
 import type { Point } from "../layout/geometry";
-import type { Livery } from "../looks";
 
 export interface Stream {
   key: string;
@@ -15,7 +14,6 @@ export interface Stream {
   /** Requests in a second. */
   rate: number;
   colour: string;
-  figure?: Livery["figure"];
   /** Where a request is after a part of its way. */
   at: (part: number) => Point;
 }
@@ -34,7 +32,9 @@ const WORTHS = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000]
 const PHASE = 0.618;
 /** A failing request arrives after this part of its time, and then falls back a little as a cross. */
 const FAILS_AT = 0.75;
-const DOT_RADIUS = 4;
+/** A dot is drawn as a short dash along its way, so that it cannot be taken for the mark of a task. */
+const DASH_LENGTH = 5;
+const CROSS_RADIUS = 4;
 /** Both colours are seen on light and on dark paper. */
 const FAILED = "#d2392c";
 const WAITING = "#888888";
@@ -101,47 +101,36 @@ export class Dots {
   }
 
   draw(context: CanvasRenderingContext2D) {
-    context.strokeStyle = FAILED;
     context.lineWidth = 2.5;
     context.lineCap = "round";
 
     for (const { stream, part } of this.#dots) {
-      if (stream.end === "ok") drawDot(context, stream.at(part), stream.colour, stream.figure);
-      else if (stream.end === "open") drawDot(context, stream.at(part), WAITING);
-      else if (part < FAILS_AT) drawDot(context, stream.at(part / FAILS_AT), FAILED);
+      const isFailure = stream.end !== "ok" && stream.end !== "open";
+      context.strokeStyle = isFailure ? FAILED : stream.end === "ok" ? stream.colour : WAITING;
+
+      if (!isFailure) drawDash(context, stream, part);
+      else if (part < FAILS_AT) drawDash(context, stream, part / FAILS_AT);
       else drawCross(context, stream.at(1 - (part - FAILS_AT)));
     }
   }
 }
 
-function drawDot(
-  context: CanvasRenderingContext2D,
-  { x, y }: Point,
-  colour: string,
-  figure: Livery["figure"] = "circle",
-) {
-  const size = 2 * DOT_RADIUS;
-  context.fillStyle = colour;
-  context.beginPath();
+function drawDash(context: CanvasRenderingContext2D, { at }: Stream, part: number) {
+  const head = at(Math.max(0.01, part));
+  const before = at(Math.max(0, part - 0.01));
+  const angle = Math.atan2(head.y - before.y, head.x - before.x);
 
-  if (figure === "diamond") {
-    const reach = DOT_RADIUS + 1;
-    context.moveTo(x, y - reach);
-    context.lineTo(x + reach, y);
-    context.lineTo(x, y + reach);
-    context.lineTo(x - reach, y);
-  } else {
-    const corners = { circle: DOT_RADIUS, square: 1, leaf: [DOT_RADIUS, 0] }[figure];
-    context.roundRect(x - DOT_RADIUS, y - DOT_RADIUS, size, size, corners);
-  }
-  context.fill();
+  context.beginPath();
+  context.moveTo(head.x, head.y);
+  context.lineTo(head.x - DASH_LENGTH * Math.cos(angle), head.y - DASH_LENGTH * Math.sin(angle));
+  context.stroke();
 }
 
 function drawCross(context: CanvasRenderingContext2D, { x, y }: Point) {
   context.beginPath();
-  for (const side of [-DOT_RADIUS, DOT_RADIUS]) {
-    context.moveTo(x - side, y - DOT_RADIUS);
-    context.lineTo(x + side, y + DOT_RADIUS);
+  for (const side of [-CROSS_RADIUS, CROSS_RADIUS]) {
+    context.moveTo(x - side, y - CROSS_RADIUS);
+    context.lineTo(x + side, y + CROSS_RADIUS);
   }
   context.stroke();
 }

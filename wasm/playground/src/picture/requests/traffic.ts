@@ -1,19 +1,20 @@
-/** Turns the requests of a client in one second into what is drawn: bands, hops, feeds, streams of dots, and crosses. */
+/** Turns the requests of a client in one second into what is drawn: bands, hops, streams, and crosses. */
 import type { Requests, WayView } from "../../core";
+import type { Task } from "../../simulation/tasks";
 import type { Drawing } from "../drawing.svelte";
 import { curve, lengthOf, pathOf, topOf, type Point, type Rect } from "../layout/geometry";
-import { entryPath, feedPath, floorOf, hopPath } from "../layout/routes";
+import { entryPath, floorOf, hopPath } from "../layout/routes";
 import { way, type Stream } from "./stream";
 
 /** The height that failing requests reach above their client, if the gap allows it. */
 const REBOUND_HEIGHT = 62;
-/** The gap keeps this much for the verdicts of the cards above it. */
-const VERDICT_ROOM = 14;
+/** They turn this far below the cards. */
+const REBOUND_CLEARANCE = 9;
 
 /** A shorter road gets fewer dots than it has requests, or they would run into one line. */
-const FULL_ROAD_LENGTH = 280;
-/** Among more nodes, the lines to tasks that answer would cover the picture. The dots still go all the way. */
-const LINED_NODES_MAX = 10;
+const FULL_ROAD_LENGTH = 360;
+/** Among more nodes, hops would cover the picture. */
+const HOPPED_NODES_MAX = 10;
 
 /** Sums up how a client fares. */
 export function fortuneOf({ counts, ways }: Requests) {
@@ -25,7 +26,7 @@ export function fortuneOf({ counts, ways }: Requests) {
 /** Returns the point at which failing requests turn, and the arcs on which they fall back to either side. */
 export function reboundOf(client: Rect, floor: number) {
   const start = topOf(client);
-  const turn = { x: start.x, y: Math.max(floor + VERDICT_ROOM, start.y - REBOUND_HEIGHT) };
+  const turn = { x: start.x, y: Math.max(floor + REBOUND_CLEARANCE, start.y - REBOUND_HEIGHT) };
 
   const arcs = [-1, 1].map((side) => {
     const at = (part: number, y: number) => ({ x: start.x + side * part * client.width, y });
@@ -34,47 +35,36 @@ export function reboundOf(client: Rect, floor: number) {
   return { start, turn, arcs };
 }
 
-/** The way of a request from its client to the node at which it enters, on to the node of its task, and to that task. */
+/** The way of a request from its client to a card, and from there perhaps through the mesh to another. */
 interface Road {
-  entry: string;
+  band: string;
   hop: string;
-  feed: string;
   at: Stream["at"];
   density: number;
 }
 
-type Place = ReturnType<Drawing["placeOf"]>;
-
 /** The paths of one plan. A busy cluster asks for the same ones in every second, so each is made once. */
 export class Roads {
   readonly #roads = new Map<string, Road>();
-  /** All roads through one node share their entry. */
-  readonly #entries = new Map<string, Point[]>();
 
   constructor(
     readonly plan: Drawing["plan"],
     readonly seats: Drawing["seats"],
   ) {}
 
-  /** Without a goal, the road ends at its door. */
-  between(client: Rect, door: number, goal: Place): Road | undefined {
-    const key = `${client.x} ${door} ${goal?.node} ${goal?.index}`;
+  between(client: Rect, door: number, host: number): Road | undefined {
+    const key = `${client.x} ${door} ${host}`;
     const entrance = this.seats.get(door);
-    if (!entrance || this.#roads.has(key)) return this.#roads.get(key);
+    const goal = this.seats.get(host);
+    if (!entrance || !goal || this.#roads.has(key)) return this.#roads.get(key);
 
-    const entry = this.#entries.get(`${client.x} ${door}`) ?? entryPath(this.plan, client, entrance);
-    this.#entries.set(`${client.x} ${door}`, entry);
-
-    const hop = goal ? hopPath(this.plan, entrance, goal.seat) : [];
-    const arrival = hop.at(-1) ?? entry.at(-1);
-    const feed = goal && arrival ? feedPath(goal.seat, goal.index, arrival) : [];
-    const points = [...entry, ...hop, ...feed];
+    const entry = entryPath(this.plan, client, entrance);
+    const hop = hopPath(this.plan, entrance, goal);
+    const points = [...entry, ...hop];
 
     const road = {
-      entry: pathOf(entry),
-      // Both directions get the same path, so that their dashes coincide.
-      hop: pathOf(goal && goal.node < door ? hop.toReversed() : hop),
-      feed: pathOf(feed),
+      band: pathOf(entry),
+      hop: pathOf(hop),
       at: way(points),
       density: Math.min(1, lengthOf(points) / FULL_ROAD_LENGTH),
     };
@@ -83,25 +73,15 @@ export class Roads {
   }
 }
 
-/** The line on a card that leads to a task. */
-export interface Feed {
-  task: number;
-  paths: Set<string>;
-  /** The task answers, lets requests queue, or loses them. */
-  state: "answers" | "queues" | "fails";
-  colour: string;
-}
+/** What becomes of the requests on a line: they are answered, queue at their task, or get no answer. */
+type LineState = "answers" | "queues" | "fails";
 
-/** Each set holds SVG paths. */
 export interface Traffic {
   streams: Stream[];
-  /** From the client to the nodes at which requests enter, and to those that have no power. */
-  entries: Set<string>;
-  deadEntries: Set<string>;
-  /** Through the routing mesh to tasks that answer, and to those that do not. */
-  hops: Set<string>;
-  deadHops: Set<string>;
-  feeds: Feed[];
+  /** From the client to a card, by their SVG paths. */
+  bands: Map<string, LineState>;
+  /** From card to card through the routing mesh, by their SVG paths. */
+  hops: Map<string, LineState>;
   crosses: Point[];
   /** Where all requests end while no task gets any. */
   barrier: { start: Point; turn: Point } | null;
@@ -117,6 +97,23 @@ function waysOf({ player }: Drawing, requests: Requests): WayView[] {
   });
 }
 
+/**
+ * Whether the hop from the node at which a request enters to its task tells something: that node has no task of the
+ * service, or the mesh still leads to a node that is lost. Any other request is drawn straight to its task's card.
+ */
+function showsHop(drawing: Drawing, door: number, task: Task): boolean {
+  if (drawing.seats.size > HOPPED_NODES_MAX) return false;
+
+  const hasOwnTask = drawing.tasksOn(door).some(({ service }) => service === task.service);
+  const isHostUp = drawing.player.view?.nodes.find(({ id }) => id === task.node)?.is_up;
+  return !hasOwnTask || !isHostUp;
+}
+
+/** Adds a line. One that several ways share fails only if all of them do. */
+function addLine(lines: Map<string, LineState>, path: string, state: LineState) {
+  if (path && (state !== "fails" || !lines.has(path))) lines.set(path, state);
+}
+
 export function trafficOf(drawing: Drawing, roads: Roads, requests: Requests, client: Rect): Traffic {
   const { player } = drawing;
   const { failed, isOutage } = fortuneOf(requests);
@@ -125,14 +122,12 @@ export function trafficOf(drawing: Drawing, roads: Roads, requests: Requests, cl
   const isBlocked = isOutage && ways.every(({ task }) => task === null);
 
   const failedShare = isOutage ? 1 : failed / Math.max(1, failed + requests.counts.ok);
-  const parts = [1, 0.67, 0.33, 0].slice(0, Math.ceil(4 * failedShare));
+  // The inner crosses would lie on the bands.
+  const parts = isBlocked ? [1, 0.67, 0.33, 0] : [1, 0.75].slice(0, Math.ceil(2 * failedShare));
   const traffic: Traffic = {
     streams: [],
-    entries: new Set(),
-    deadEntries: new Set(),
-    hops: new Set(),
-    deadHops: new Set(),
-    feeds: [],
+    bands: new Map(),
+    hops: new Map(),
     crosses: arcs.flatMap((arc) => parts.map(way(arc))),
     barrier: isBlocked ? { start, turn } : null,
   };
@@ -141,34 +136,28 @@ export function trafficOf(drawing: Drawing, roads: Roads, requests: Requests, cl
     return traffic;
   }
 
-  const feeds = new Map<number, Feed>();
-  for (const { door, task, fate, count } of ways) {
-    // The requests are those of a whole second, in which a task can have ended.
+  const streams = new Map<string, Stream>();
+  for (const { door, task: id, fate, count } of ways) {
     const isAnswered = fate === "ok";
-    if (isAnswered && !player.running.has(task ?? -1)) continue;
+    if (isAnswered && !drawing.answering.has(id)) continue;
 
-    const road = roads.between(client, door, drawing.placeOf(task));
+    const task = player.task(id);
+    const host = task?.node ?? door;
+    const entry = task && !showsHop(drawing, door, task) ? host : door;
+    const road = roads.between(client, entry, host);
     if (!road) continue;
 
-    const livery = player.liveryOf(player.task(task));
-    const key = `${client.x} ${door} ${task} ${fate}`;
-    const rate = count * road.density;
-    traffic.streams.push({ key, task: isAnswered ? task : null, end: fate, rate, at: road.at, ...livery });
+    // Ways that differ only in a hop that is not drawn are one stream.
+    const key = `${client.x} ${entry} ${id} ${fate}`;
+    const rate = count * road.density + (streams.get(key)?.rate ?? 0);
+    const { colour } = player.liveryOf(task);
+    streams.set(key, { key, task: isAnswered ? id : null, end: fate, rate, at: road.at, colour });
 
-    const hasPower = player.view?.nodes.find(({ id }) => id === door)?.is_up;
-    (hasPower ? traffic.entries : traffic.deadEntries).add(road.entry);
-    if (task === null) continue;
-
-    const state = player.sight.facts.overloaded.includes(task) ? "queues" : isAnswered ? "answers" : "fails";
-    (state === "fails" ? traffic.deadHops : traffic.hops).add(road.hop);
-
-    // The ways without an answer come last, and decide the look of a feed.
-    const paths = feeds.get(task)?.paths ?? new Set();
-    feeds.set(task, { task, paths: paths.add(road.feed), state, colour: livery.colour });
+    const state = player.sight.facts.overloaded.includes(id ?? -1) ? "queues" : isAnswered ? "answers" : "fails";
+    // Requests queue at their task, and not at a node that only passes them on.
+    addLine(traffic.bands, road.band, road.hop && state === "queues" ? "fails" : state);
+    addLine(traffic.hops, road.hop, state);
   }
 
-  const isCrowded = roads.seats.size > LINED_NODES_MAX;
-  if (isCrowded) traffic.hops.clear();
-  traffic.feeds = [...feeds.values()].filter(({ state }) => !isCrowded || state !== "answers");
-  return traffic;
+  return { ...traffic, streams: [...streams.values()] };
 }

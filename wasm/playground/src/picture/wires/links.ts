@@ -58,8 +58,7 @@ export function linksOf(drawing: Drawing): Link[] {
     return {
       nodes: nodes.map(({ id }) => id),
       path: pathOf(points),
-      // The last leg to a worker crosses the heading of its zone.
-      at: way(isManager ? points : points.slice(0, -1)),
+      at: way(points),
       state: BEST_FIRST.find((state) => states.includes(state)) ?? "idle",
       cut: cuts.includes("") ? "" : (cuts[0] ?? ""),
       isBetweenManagers: isManager,
