@@ -107,7 +107,6 @@
     background: var(--drain-lane);
   }
   .update {
-    height: 2px;
-    background: var(--pause-line);
+    background: var(--update-lane);
   }
 </style>

@@ -5,7 +5,7 @@ import type { Ahead, Series } from "../simulation/protocol";
 import { texts } from "./texts";
 
 /** In the order in which they are painted: the worse covers the milder. */
-const TOPICS = ["short", "failed", "quorum", "outage", "update"] as const;
+const TOPICS = ["update", "short", "failed", "quorum", "outage"] as const;
 
 export interface Stretch {
   topic: (typeof TOPICS)[number];

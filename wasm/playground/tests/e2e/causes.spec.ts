@@ -28,18 +28,21 @@ const fullness = (gauge: Locator) =>
     return filled / (parseFloat(getComputedStyle(bar, "::after").left) + 1);
   });
 
-/** Returns the names of the tasks at whose marks the lines with this look end. */
-const fedTasks = (within: Locator, look: string) =>
+/** Returns the names of the nodes at whose cards some lines end, each once. */
+const endsOf = (within: Locator, lines: string) =>
   within.evaluate((root, selector) => {
-    const names = [...root.querySelectorAll<SVGPathElement>(selector)].map((feed) => {
-      const end = feed.getPointAtLength(feed.getTotalLength()).matrixTransform(feed.getScreenCTM() ?? undefined);
-      return document
-        .elementFromPoint(end.x + 4, end.y)
-        ?.closest(".task")
-        ?.textContent.trim();
+    const names = [...root.querySelectorAll<SVGPathElement>(selector)].map((line) => {
+      const end = line.getPointAtLength(line.getTotalLength()).matrixTransform(line.getScreenCTM() ?? undefined);
+      const reached = [...root.querySelectorAll(".card")].find((card) => {
+        const { left, right, bottom } = card.getBoundingClientRect();
+        return left < end.x && end.x < right && Math.abs(end.y - bottom) < 1;
+      });
+      return reached?.querySelector("strong")?.textContent;
     });
-    return names.sort();
-  }, `.feed.${look}`);
+    return [...new Set(names)].sort();
+  }, lines);
+
+const pulsing = async (within: Locator) => (await within.locator(".answering .name").allTextContents()).sort();
 
 test("in every experiment, requests enter at workers that stand in one row", async ({ page }) => {
   test.slow();
@@ -63,19 +66,28 @@ test("in every experiment, requests enter at workers that stand in one row", asy
   }
 });
 
-test("requests end at the tasks that answer, and at one that the mesh has not given up", async ({ page }) => {
+test("requests end at the cards of the tasks that answer, and hop to one that the mesh has not given up", async ({
+  page,
+}) => {
   await stand(page, "the-node-is-drained-first", 21);
-  await expect.poll(() => fedTasks(picture(page, 0), "answers")).toEqual(["web.1", "web.2"]);
-  await expect.poll(() => fedTasks(picture(page, 0), "fails")).toEqual(["web.3"]);
-  await expect.poll(() => fedTasks(picture(page, 1), "answers")).toEqual(["web.1", "web.2", "web.3"]);
-  await expect(picture(page, 1).locator(".feed.fails")).toHaveCount(0);
+  await expect.poll(() => pulsing(picture(page, 0))).toEqual(["web.1", "web.2"]);
+  await expect.poll(() => endsOf(picture(page, 0), ".band")).toEqual(["worker1", "worker2"]);
+  await expect.poll(() => endsOf(picture(page, 0), ".hop.fails")).toEqual(["worker3"]);
+  await expect.poll(() => pulsing(picture(page, 1))).toEqual(["web.1", "web.2", "web.3"]);
+  await expect(picture(page, 1).locator(".hop")).toHaveCount(0);
+});
+
+test("the hop to a lost node also shows when the clock has run up to it", async ({ page }) => {
+  await stand(page, "the-node-is-drained-first", 20);
+  await standAt(page, 20.5);
+  await expect.poll(() => endsOf(picture(page, 0), ".hop.fails")).toEqual(["worker3"]);
 });
 
 test("requests queue at overloaded tasks, also once all of them time out", async ({ page }) => {
   await stand(page, "traffic-grows-tenfold", 30);
   await expect(picture(page, 1).locator(".client")).toContainText("every request fails");
-  await expect.poll(() => fedTasks(picture(page, 1), "queues")).toEqual(["shop.1", "shop.2"]);
-  await expect(page.locator(".feed.queues")).toHaveCount(2);
+  await expect.poll(() => endsOf(picture(page, 1), ".queue")).toEqual(["worker1", "worker2"]);
+  await expect(page.locator(".queue")).toHaveCount(2);
 });
 
 test("two tasks overflow their node, unless a reservation keeps one out", async ({ page }) => {
@@ -95,6 +107,11 @@ test("two tasks overflow their node, unless a reservation keeps one out", async 
   // The next db has just started, and has taken no memory yet.
   await standAt(page, 31.25);
   await expect(full.locator(".overflow")).toBeVisible();
+});
+
+test("a lane names the service that is down, also if it is so only briefly each time", async ({ page }) => {
+  await stand(page, "nothing-reserves-memory", 35);
+  await expect(page.locator(".lane").first()).toHaveText(/web down.*db down/s);
 });
 
 test("a task is measured against its limit, and not against a large node", async ({ page }) => {
@@ -137,8 +154,10 @@ test("a database that moves has an empty disk, and its full one stays behind", a
 test("a task that waits for its health check gets no requests, and then fails the check", async ({ page }) => {
   await stand(page, "the-new-version-answers-nobody", 20);
   await expect(picture(page, 1).locator(".task:has(.checked)")).toHaveAccessibleName(/awaits health check/);
-  await expect(picture(page, 1).locator(".feed")).toHaveCount(3);
-  await expect.poll(() => fedTasks(picture(page, 0), "fails")).toEqual(["api.1", "api.2", "api.3"]);
+  await expect(picture(page, 1).locator(".answering")).toHaveCount(3);
+  await expect(picture(page, 1).locator(".answering:has(.checked)")).toHaveCount(0);
+  await expect.poll(() => endsOf(picture(page, 0), ".band.fails")).toEqual(["worker1", "worker2"]);
+  await expect(picture(page, 0).locator(".answering")).toHaveCount(0);
 
   await standAt(page, 24);
   await expect(picture(page, 1).locator(".stamp.trouble")).toHaveText("health check failed");
