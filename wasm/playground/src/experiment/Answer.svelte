@@ -5,7 +5,7 @@
   import type { Column } from "./column.svelte";
   import type { Experiment } from "./experiment.svelte";
   import Head from "./Head.svelte";
-  import { noteIn } from "./notes";
+  import Remark from "./Remark.svelte";
   import Spread from "./Spread.svelte";
   import { texts } from "./texts";
 
@@ -15,10 +15,16 @@
 
   let { outcomes } = $derived(experiment);
   let headline = $derived(outcomes.headline(column.index));
-  let note = $derived(noteIn(experiment, column));
+  let line = $derived(column.isAnswered ? undefined : experiment.speech?.lines[column.index]);
   /** One run can be the lucky one, so an answer gets its sign and its colour only when all are counted. */
   let mark = $derived(outcomes.isFinal && column.isAnswered ? headline?.mark : undefined);
 </script>
+
+{#snippet guess()}
+  <button class="answer muted" aria-label={texts.revealOne(column.name)} onclick={() => column.reveal()}>
+    {texts.guess}
+  </button>
+{/snippet}
 
 <div class="plate {TONES[mark ?? ''] ?? ''}">
   <div class="names">
@@ -27,17 +33,17 @@
       <Spread {experiment} {column} />
     {:else if column.isAnswered && !outcomes.failure}
       <span class="counting clipped muted">{texts.counting}</span>
+    {:else if line}
+      {@render guess()}
     {/if}
   </div>
 
   <div class="headline">
-    {#if note}
-      <!-- Screen readers get the note from the narrator. -->
-      <strong class="note" aria-hidden="true"><Prose text={note} /></strong>
+    {#if line}
+      <!-- Screen readers get the line from the narrator. -->
+      <span class="note" aria-hidden="true"><Remark text={line.text} swarm={column} /></span>
     {:else if !column.isAnswered}
-      <button class="answer muted" aria-label={texts.revealOne(column.name)} onclick={() => column.reveal()}>
-        {texts.guess}
-      </button>
+      {@render guess()}
     {:else if headline && mark}
       <strong class="answer">
         <span role="img" aria-label={texts.marks[mark]}>{mark}</span>
@@ -76,6 +82,14 @@
     gap: 0.3rem;
     height: 1.75rem;
   }
+  .names .answer {
+    flex-shrink: 100;
+    min-width: 24px;
+    min-height: 24px;
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
   .counting {
     flex-shrink: 100;
     font-size: 0.93rem;
@@ -90,8 +104,8 @@
   }
   .note {
     margin-block: auto;
-    font-size: clamp(14px, 2.2em / var(--columns), 1em);
-    line-height: 1.13;
+    font-size: clamp(14px, 1.8em / var(--columns), 0.9em);
+    line-height: 1.1;
   }
   .answer {
     margin-block: auto;

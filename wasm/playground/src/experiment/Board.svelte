@@ -3,7 +3,6 @@
   import { untrack } from "svelte";
   import { frame } from "../frame/state.svelte";
   import { t } from "../messages";
-  import { lastStop } from "../narrator/sentences";
   import { largest } from "../picture/layout/blocks";
   import { Planner } from "../picture/planner.svelte";
   import Stage from "../picture/Stage.svelte";
@@ -49,18 +48,16 @@
     if (isPlaying || now === restedAt) return;
 
     restedAt = now;
-    untrack(() => unfoldNarrated(now));
+    untrack(() => unfoldNarrated());
   });
 
   /** Where only one picture is shown, makes it one that the narrator speaks of. */
-  function unfoldNarrated(now: number) {
+  function unfoldNarrated() {
     // The console and the sheet belong to the shown variant, and must not change while they are in use.
     if (!showsOnePicture(experiment) || experiment.chosen || frame.isDrawerOpen) return;
 
-    const stop = lastStop(experiment.playback?.stops ?? [], now);
-    if (!stop) return;
-
-    const { variants = [] } = stop.comments[0] ?? stop.events[0] ?? {};
+    const { sentence, lines = [] } = experiment.speech ?? {};
+    const { variants = [] } = sentence ?? lines.find(Boolean) ?? {};
     const narrated = columns.filter(({ index }) => variants.includes(index));
     if (!narrated.some((column) => column === experiment.active)) experiment.look(narrated[0] ?? null);
   }

@@ -13,9 +13,15 @@
   let outcomes = $derived(experiment.outcomes.result?.variants[column.index]?.outcomes ?? []);
   let runCount = $derived(outcomes.reduce((sum, outcome) => sum + outcome.runs, 0));
 
-  function wordOf({ worst, topic }: RunOutcome): string {
+  function kindOf({ worst, topic }: RunOutcome): string {
     if (hasCode(worst, "answer.update_is")) return words(worst.args.state.text, worst.args.state);
     return topic ? (texts.topics[topic] ?? texts.otherTopic) : texts.noHarm;
+  }
+
+  /** Outcomes of one kind differ in what the harm strikes, or in how long it lasts. Only their own words say that. */
+  function wordOf(outcome: RunOutcome): string {
+    const isAmbiguous = outcomes.some((other) => other !== outcome && kindOf(other) === kindOf(outcome));
+    return isAmbiguous ? words(outcome.worst.text, outcome.worst) : kindOf(outcome);
   }
 </script>
 

@@ -23,7 +23,7 @@
   /** The form for what an experiment tells: its title, question, measure, notes and conclusion. */
   import { onDestroy, untrack } from "svelte";
   import type { ExperimentNote, ExperimentTexts, Translated } from "../core";
-  import { first, shownTitle } from "../examples/scenarios";
+  import { shownTitle } from "../examples/scenarios";
   import Modal from "../widgets/Modal.svelte";
   import Prose from "../widgets/Prose.svelte";
   import type { Experiment } from "./experiment.svelte";
@@ -37,15 +37,12 @@
   const { form: words } = texts;
   const oldTitle = shownTitle(view.question ?? "");
 
-  // The texts of free play's scenario are about its own story, and no part of a question that is asked there.
-  const isOwn = (text: Translated) => typeof text !== "string" || !first.yaml.includes(` ${text.trim()}\n`);
-  const ownNotes = written.notes.filter(({ text }) => isOwn(text));
   const initial = JSON.stringify({
     title: oldTitle,
     question: translated(written.question ?? ""),
     measure: written.measure.join(", "),
-    conclusion: written.conclusion && isOwn(written.conclusion) ? translated(written.conclusion) : "",
-    notes: ownNotes.map(({ at_ns, variant, text }) => ({
+    conclusion: translated(written.conclusion ?? ""),
+    notes: written.notes.map(({ at_ns, variant, text }) => ({
       seconds: at_ns / 1e9,
       variant,
       text: translated(text),

@@ -15,9 +15,10 @@ import { Column } from "./column.svelte";
 import { combinedEntry, combinedFuture, emptyAnswer, isWorthReading } from "./combined";
 import { nameWith, nounOf, shownName } from "./names";
 import { Outcomes } from "./outcomes.svelte";
+import { speechAt } from "./speech";
 import { script } from "./steps";
 import { reason, texts } from "./texts";
-import { NO_TEXTS, translated } from "./written";
+import { NO_TEXTS, translated, withoutTextsOf } from "./written";
 
 export const COLUMN_COUNT_MAX = 4;
 /** How long before something happens the page begins to play it. */
@@ -75,6 +76,10 @@ export class Experiment {
     const isOld = this.steps.some(({ line }) => (stop?.at_ns ?? 0) < line.at_ns && line.at_ns <= now);
     return isOld ? undefined : stop;
   });
+  /** What is said at that stop. */
+  speech = $derived.by(() =>
+    this.stop && !this.isHidden ? speechAt(this.stop, this.view.variants.length) : undefined,
+  );
   /** Whether the answers are still held back: the run has begun at its question, and has not yet ended. */
   isAsking = $state(false);
 
@@ -124,10 +129,16 @@ export class Experiment {
     return question && !is_outdated ? translated(question) : shownTitle(this.title ?? "");
   }
 
-  /** The file's conclusion; empty if it has none, or if that need no longer be true. */
+  /** Whether the columns play another ending than that of the file's run, or of the one that the core has chosen. */
+  get playsOtherEnding() {
+    const seed = this.playback?.seed ?? null;
+    return seed !== null && seed !== this.outcomes.chosenSeed;
+  }
+
+  /** The file's conclusion; empty if it has none, or if that need not be true of the runs that are played. */
   get conclusion() {
     const { conclusion, is_outdated } = this.written;
-    return conclusion && !is_outdated ? translated(conclusion) : "";
+    return conclusion && !is_outdated && !this.playsOtherEnding ? translated(conclusion) : "";
   }
 
   get consoleHint() {
@@ -316,13 +327,16 @@ export class Experiment {
     await Promise.all([...loads, outcomes.follow(seed)]);
   }
 
+  /** Free play goes on after the first minute and after a reload, where it is no longer known as an example. */
+  get #example() {
+    return this.lead.example ?? first.yaml;
+  }
+
   /** Returns a file after some edits. An example loses its expectations as soon as its runs change. */
   #edited(yaml: string, edits: ExperimentEdit[]): Promise<string> {
     const { sim } = this.lead;
-    // Free play goes on after the first minute and after a reload, where it is no longer known as an example.
-    const example = this.lead.example ?? first.yaml;
     const changesRuns = edits.some((edit) => "add" in edit || "share" in edit || "sessions" in edit);
-    return sim.ask("edit", yaml, changesRuns ? [{ drop_expectations_of: example }, ...edits] : edits);
+    return sim.ask("edit", yaml, changesRuns ? [{ drop_expectations_of: this.#example }, ...edits] : edits);
   }
 
   end() {
@@ -351,8 +365,19 @@ export class Experiment {
   /** Changes the file, as one step of undo. */
   async apply(edits: ExperimentEdit[]) {
     const before = this.lead.experiment ? this.lead.yaml : this.origin;
-    await this.show(await this.#edited(before, edits));
+    const edited = await this.#edited(before, edits);
+    await this.show(this.lead.experiment ? edited : await this.#withoutExampleTexts(edited));
     this.#recordChange(before);
+  }
+
+  /** The texts of an example are about its own story, and no part of a question that is asked on its swarm. */
+  async #withoutExampleTexts(yaml: string): Promise<string> {
+    const { sim } = this.lead;
+    const written = await sim.ask("texts", yaml);
+    const own = withoutTextsOf(written, await sim.ask("texts", this.#example));
+
+    const isSame = own.notes.length === written.notes.length && own.conclusion === written.conclusion;
+    return isSame ? yaml : sim.ask("setTexts", yaml, own);
   }
 
   /** Replaces the title and the texts, as one step of undo. Throws what the core has against them. */

@@ -1,8 +1,9 @@
-/** With more than two variants, a phone shows all answers and one picture, since smaller ones could not be read. */
+/** Where a phone has no room for all pictures, it shows all answers and one picture. Smaller ones could not be read. */
 import { MediaQuery } from "svelte/reactivity";
 import type { Experiment } from "./experiment.svelte";
 
-const PHONE_PICTURE_COUNT = 2;
 const phone = new MediaQuery("max-width: 699.9px");
+/** Two columns need this height, together with the header, the timeline and the narrator. */
+const tall = new MediaQuery("min-height: 840px");
 
-export const showsOnePicture = ({ columns }: Experiment) => phone.current && columns.length > PHONE_PICTURE_COUNT;
+export const showsOnePicture = ({ columns }: Experiment) => phone.current && columns.length > (tall.current ? 2 : 1);

@@ -82,6 +82,11 @@ export class Outcomes {
     return measured ? [measured] : (answer?.headline.flatMap((index) => answer.sentences[index] ?? []) ?? []);
   }
 
+  /** Returns how the run that a variant plays ends. */
+  ending(variant: number) {
+    return this.result?.variants[variant]?.outcomes?.[this.playback?.runs[variant]?.outcome ?? -1];
+  }
+
   /** Returns the seed of a run with some outcome; null for the run of the file. */
   seedOf(variant: number, outcome: number): number | null {
     return this.board?.runs[variant]?.find((run) => run.outcome === outcome)?.seed ?? null;
@@ -90,7 +95,7 @@ export class Outcomes {
   /** Returns the cause of the worst thing in the run that a variant plays. */
   cause(variant: number): Message | undefined {
     const run = this.playback?.runs[variant];
-    const topic = this.result?.variants[variant]?.outcomes?.[run?.outcome ?? -1]?.topic;
+    const topic = this.ending(variant)?.topic;
     return run?.facts.find(({ row, cause }) => cause && this.result?.rows[row]?.topic === topic)?.cause ?? undefined;
   }
 

@@ -127,6 +127,7 @@ const en = {
   runsInAll: "a line typed here runs in every variant",
   runsIn: (name: string) => `a line typed here runs only in “${name}”`,
   compare: "Compare the variants.",
+  commandRuns: "The next command of the script runs",
   recalled: (when: string) => `Back at ${when}, where the variants differ most`,
   inOneRun: "So far, in one run:",
   /** The worst thing in a run, as the word on its chip. */
@@ -270,6 +271,7 @@ export const ko: typeof en = {
   runsInAll: "여기에 입력한 명령은 모든 경우에서 실행됩니다",
   runsIn: (name) => `여기에 입력한 명령은 ‘${name}’에서만 실행됩니다`,
   compare: "각 경우를 비교해 보세요.",
+  commandRuns: "스크립트의 다음 명령을 실행합니다",
   recalled: (when) => `차이가 가장 큰 ${when} 시점`,
   inOneRun: "한 번 실행한 잠정 결과:",
   topics: {

@@ -10,6 +10,18 @@ export const NO_TEXTS: ExperimentTexts = {
   is_outdated: false,
 };
 
+/** Returns some texts without the notes and the conclusion that `others` has, too. */
+export function withoutTextsOf(texts: ExperimentTexts, others: ExperimentTexts): ExperimentTexts {
+  const foreign = new Set([others.conclusion, ...others.notes.map(({ text }) => text)].map((it) => JSON.stringify(it)));
+  const isOwn = (text: Translated | null) => !foreign.has(JSON.stringify(text));
+
+  return {
+    ...texts,
+    notes: texts.notes.filter(({ text }) => isOwn(text)),
+    conclusion: isOwn(texts.conclusion) ? texts.conclusion : null,
+  };
+}
+
 /** Returns a text in the language of the page, or else in English, or else in any language that it has. */
 export function translated(text: Translated): string {
   const chosen = typeof text === "string" ? text : (text[language] ?? text["en"] ?? Object.values(text)[0] ?? "");

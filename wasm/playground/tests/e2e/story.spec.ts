@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import config from "../../playwright.config";
 import { questionNames } from "../../src/examples/questions";
 import { drop } from "./bring";
+import { flaws, refuseFullScreen } from "./legible";
 import {
   choose,
   counted,
@@ -16,6 +17,7 @@ import {
   showSheet,
   smallTexts,
   state,
+  storedWorks,
   type,
   watch,
 } from "./page";
@@ -37,10 +39,10 @@ const HARMS: Record<string, [RegExp, string]> = {
   "what-if-a-worker-dies-during-the-update": [/shop is down/, ".client.outage"],
   "what-if-a-zone-is-lost": [/quorum is lost/, "text=no quorum"],
   "what-if-more-tasks-are-updated-at-once": [/web is down/, ".client.failing"],
-  "what-if-nothing-reserves-memory": [/db\.1 fails/, ".task.failed"],
+  "what-if-nothing-reserves-memory": [/db is down/, ".task.failed"],
   "what-if-the-database-is-pinned": [/left the data/, "text=left behind"],
   "what-if-the-image-is-bad": [/shop is down/, ".client.failing"],
-  "what-if-the-memory-limit-is-too-low": [/web\.1 fails/, ".task.failed"],
+  "what-if-the-memory-limit-is-too-low": [/pauses the update/, ".task.failed"],
   "what-if-the-new-version-answers-nobody": [/Requests fail/, ".client.failing"],
   "what-if-the-node-is-drained-first": [/Requests fail/, ".client.failing"],
   "what-if-the-registry-is-away": [/a tag that no node has/, ".task.failed"],
@@ -104,20 +106,50 @@ const overflowing = (page: Page) =>
     .locator(".sentence, .plate .headline")
     .evaluateAll((boxes) => boxes.filter((box) => box.scrollHeight > box.clientHeight + 1).map((it) => it.textContent));
 
+const SCREENS = [
+  { width: 1280, height: 800, isWhole: false },
+  { width: 1920, height: 1080, isWhole: true },
+  { width: 1366, height: 657, isWhole: false },
+];
+
+/** Expects the present stop to be legible in two windows and on a projector. */
+async function expectLegible(page: Page, text: string) {
+  const toggleFullScreen = () => page.locator("header .screen").dispatchEvent("click");
+
+  for (const { width, height, isWhole } of SCREENS) {
+    await page.setViewportSize({ width, height });
+    if (isWhole) await toggleFullScreen();
+
+    const found = async () => [...(await flaws(page)), ...(await overflowing(page))];
+    await expect.poll(found, `${width}x${height}: ${text}`).toEqual([]);
+    if (isWhole) await toggleFullScreen();
+  }
+}
+
+/** Expects one sentence, which is no command. */
+async function expectOneSentence(page: Page) {
+  const sentences = page.locator(".happened p:not(.hidden, .small)");
+  await expect(sentences).toHaveCount(1);
+  await expect(sentences).not.toContainText("docker ");
+}
+
 for (const file of readdirSync(folder).filter((name) => name.startsWith("what-if-"))) {
   const name = file.replace(".yaml", "");
 
-  test(`${name} asks its question, stops at its harm, and ends on its conclusion`, async ({ page }) => {
+  test(`${name} asks its question, stops at its harm, and ends on its conclusion, all legibly`, async ({ page }) => {
     const yaml = readFileSync(new URL(file, folder), "utf8");
     const [harm, sign] = HARMS[name] ?? [/no harm is listed/, ""];
+    await refuseFullScreen(page);
     await open(page, `#${name}`);
     await counted(page);
     await expect(state(page)).toHaveAttribute("data-playing", "false");
     await expect(page.locator("strong.answer, .played, .spread, .stretch")).toHaveCount(0);
+    await expectLegible(page, "the question");
 
     const texts = await walk(page, async (text) => {
       if (harm.test(text)) await expect(page.locator(".board").locator(sign).first()).toBeVisible();
-      expect(await overflowing(page)).toEqual([]);
+      await expectOneSentence(page);
+      await expectLegible(page, text);
     });
     expect(texts[0]).toBe(englishOf(yaml, "question"));
     expect(texts.filter((text) => harm.test(text))).not.toEqual([]);
@@ -133,6 +165,24 @@ for (const file of readdirSync(folder).filter((name) => name.startsWith("what-if
     await expect(mainButton(page)).toHaveText(name === questionNames.at(-1) ? "Watch again" : "Next question");
   });
 }
+
+test("the test of legibility notices a missing name, an overlap and a task that is not drawn", async ({ page }) => {
+  await open(page, "#what-if-a-node-dies");
+  await counted(page);
+  await page.locator(".column").evaluateAll((columns) => {
+    for (const column of columns) {
+      const [manager, first, second] = column.querySelectorAll<HTMLElement>(".card");
+      manager?.querySelector("strong")?.classList.add("hidden");
+      if (first && second) second.style.left = first.style.left;
+      for (const task of column.querySelectorAll(".task")) task.remove();
+    }
+  });
+
+  const found = (await flaws(page)).join("\n");
+  expect(found).toMatch(/manager1.* has no name/);
+  expect(found).toContain('"worker" overlaps "worker"');
+  expect(found).toContain("web.1 is named, but not visible");
+});
 
 test("a story is Korean in Korean", async ({ page }) => {
   await open(page, "?lang=ko#what-if-a-node-dies");
@@ -248,6 +298,8 @@ test("a chip plays another ending in all columns, without the notes of the file'
   const story = (await walk(page)).join("\n");
   expect(story).toContain("The update of shop is stuck");
   expect(story).not.toContain("The update took one replica");
+  await expect(page.locator(".conclusion").last()).toContainText("The update of shop is stuck");
+  expect(story).not.toContain("one failure takes it down");
 });
 
 test("a class that guesses sees no consequence, and a remote reveals", async ({ page }) => {
@@ -317,7 +369,7 @@ test("the list has every experiment, in groups, and begins with the simplest", a
   for (const question of await questions.all()) await expect(question).toBeInViewport({ ratio: 0.99 });
 });
 
-test("on a projector the pictures have the whole width, and no control edits", async ({ page }) => {
+test("a projector shows a window of 1280x720 enlarged, and no control edits", async ({ page }) => {
   await page.setViewportSize({ width: 1920, height: 1080 });
   await open(page, "#what-if-the-update-has-a-health-check");
   await counted(page);
@@ -327,9 +379,62 @@ test("on a projector the pictures have the whole width, and no control edits", a
   await expect(sheet(page)).toBeHidden();
   await expect(page.getByRole("button", { name: /^The variant/ })).toHaveCount(0);
   expect((await page.locator(".board").boundingBox())?.width).toBe(1920);
-  await expect.poll(() => smallTexts(page, 24)).toEqual([]);
+  await expect
+    .poll(() => page.locator(".page").evaluate((it) => [it.clientWidth, it.clientHeight]))
+    .toEqual([1280, 720]);
+  await expect.poll(() => smallTexts(page, 1.5 * 12)).toEqual([]);
   expect(await overflowing(page)).toEqual([]);
   await expectAccessible(page);
+
+  // A presenter's remote control has this key, too.
+  await page.keyboard.press("b");
+  await expect(page.getByRole("button", { name: "Full screen" })).toHaveAttribute("aria-pressed", "true");
+
+  await page.getByRole("button", { name: "Menu", exact: true }).click();
+  await expect(page.getByRole("menu")).toBeInViewport({ ratio: 0.99 });
+});
+
+test("on a low phone, the picture that the sentence is about is in view", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 720 });
+  await open(page, "#what-if-the-node-is-drained-first");
+  await counted(page);
+
+  await walk(page, async () => {
+    const variants = await page.locator("[data-variants]").evaluateAll((all) => all[0]?.dataset["variants"]);
+    if (variants?.length === 1) {
+      await expect(page.locator(".stage").nth(Number(variants))).toBeInViewport({ ratio: 0.99 });
+    }
+    await expect(page.locator(".stage:visible")).toBeInViewport({ ratio: 0.99 });
+  });
+});
+
+test("an own question opens on the running swarm, without the texts of free play", async ({ page }) => {
+  await refuseFullScreen(page);
+  await open(page, "#playground@10");
+  await choose(page, "What to do with swarm-worker2", "What if…", "swarm-worker2 fails: now");
+  await counted(page);
+  await page.getByRole("button", { name: "+ Variant" }).click();
+  await page.getByLabel("Changes").fill("workers=3");
+  await page.getByRole("button", { name: "Add", exact: true }).click();
+  await expect(page.locator(".column")).toHaveCount(3);
+
+  await choose(page, "Change the experiment", "Change the question and the notes");
+  await expect(page.getByLabel("Conclusion")).toHaveValue("");
+  await page.getByLabel(/^Title/).fill("Week 3");
+  await page.getByRole("button", { name: "Apply" }).click();
+  await expect.poll(async () => (await storedWorks(page))[0]?.yaml).toContain("Week 3");
+
+  const yaml = (await storedWorks(page))[0]?.yaml ?? "";
+  expect(yaml).not.toMatch(/The constraint keeps|Drain a worker/);
+  await page.goto("about:blank");
+  await open(page, "#playground@10");
+  await drop(page, { "week.yaml": yaml });
+  await counted(page);
+
+  await expect(sentence(page)).toHaveText("Week 3");
+  await expect(state(page)).toHaveAttribute("data-at", String(8e9));
+  await expect(page.locator(".task.running")).toHaveCount(3 * 4);
+  await walk(page, (text) => expectLegible(page, text));
 });
 
 test("on a phone no sentence is cut, and the lanes can be told apart", async ({ page }) => {
