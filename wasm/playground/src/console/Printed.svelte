@@ -10,7 +10,15 @@
 
   let rows = $derived(cells(text));
 
-  /** Where even wrapped columns are too wide, each row becomes a paragraph of headings and values. */
+  /** A row that wraps into more lines has about one word on each. */
+  const ROW_LINES_MAX = 3;
+
+  function isCramped(table: HTMLElement, box: HTMLElement): boolean {
+    const heightMax = (ROW_LINES_MAX + 0.5) * parseFloat(getComputedStyle(table).lineHeight);
+    return table.offsetWidth > box.clientWidth || table.offsetHeight / table.children.length > heightMax;
+  }
+
+  /** Where even wrapped columns have too little room, each row becomes a paragraph of headings and values. */
   function fit(table: HTMLElement) {
     const box = table.parentElement ?? table;
     let frame = 0;
@@ -18,7 +26,7 @@
       // An observer must not change the size that it watches.
       frame = requestAnimationFrame(() => {
         table.classList.remove("stacked");
-        table.classList.toggle("stacked", table.offsetWidth > box.clientWidth);
+        table.classList.toggle("stacked", isCramped(table, box));
       });
     });
     watcher.observe(box);

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** What stands in place of the header inside another page. */
-
+  import { untrack } from "svelte";
   import { addressOf, link } from "../works/link";
   import { t } from "../messages";
   import type { Opened } from "../works/opened.svelte";
@@ -9,6 +9,17 @@
   import { texts } from "../works/texts";
 
   let { player, opened }: { player: Player; opened: Opened } = $props();
+
+  let hasOpened = false;
+
+  // A stack is mostly shared from its review, before its cluster has run. A reader is to see it deployed.
+  $effect(() => {
+    if (hasOpened || !opened.isReady || !player.ahead?.complete) return;
+    hasOpened = true;
+
+    const deployedAt = player.stops.at(-1)?.at_ns ?? 0;
+    if (opened.stack && player.now === 0) untrack(() => player.clock.seek(deployedAt));
+  });
 
   /** Nothing is saved here, so the whole page gets what the reader has typed. */
   async function openWhole(event: MouseEvent) {

@@ -93,7 +93,7 @@
     return { ...step(texts.solution, () => course.showSolution()), isDisabled: hasSolution };
   }
 
-  /** A lesson has no narrator, because what happens and why is its exercise. Its sentence is the task, or what a try lacks. */
+  /** A lesson has no narrator, because what happens and why is its exercise. Its sentence is what a try lacks. */
   function cue(): Cue {
     if (course.demo) return { sentence: texts.showing, step: step(texts.shown, () => course.endShow()) };
     if (course.isAsking) return questionCue();
@@ -110,7 +110,7 @@
     // A line that only looks at the swarm is no try.
     const hasTried = (player.history?.undoCount ?? 0) > 0;
     const diagnosis = hasTried && missed ? (missed.differences?.[0] ?? missed.why) : "";
-    return { sentence: diagnosis || (lesson?.task ?? ""), step: helpStep() };
+    return { sentence: diagnosis || texts.solveIt, step: helpStep() };
   }
 
   $effect(() => {

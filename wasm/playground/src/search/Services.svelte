@@ -19,7 +19,7 @@
   const said = (message: Message) => words(message.text, message);
 </script>
 
-<!-- A narrow screen scrolls the table, which the keyboard has to reach too. -->
+<!-- A narrow sheet scrolls the table, which the keyboard has to reach too. -->
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 <div class="services" role="region" aria-label={texts.tableTitle} tabindex="0">
   <table>
@@ -35,11 +35,22 @@
       {#each table.rows as row (row.service)}
         <tr>
           <th scope="row">{row.service}</th>
-          <td>{row.tasks}</td>
+          <td data-heading={texts.tasks}>{row.tasks}</td>
           {#each row.cells as { harm, message }, index (index)}
-            <td class:muted={HARMLESS.includes(harm)} class:lasting={LASTING.includes(harm)}>{said(message)}</td>
+            {@const title = table.columns[index]?.title}
+            <td
+              data-heading={title && said(title)}
+              class:muted={HARMLESS.includes(harm)}
+              class:lasting={LASTING.includes(harm)}
+            >
+              {said(message)}
+            </td>
           {/each}
-          <td class:muted={row.data === "none"} class:lasting={MISSING_DATA.includes(row.data)}>
+          <td
+            data-heading={texts.data}
+            class:muted={row.data === "none"}
+            class:lasting={MISSING_DATA.includes(row.data)}
+          >
             {said(row.data_message)}
           </td>
         </tr>
@@ -70,6 +81,11 @@
     vertical-align: bottom;
     font-weight: 400;
   }
+  /* Headings of several words would otherwise read as one line. */
+  tr > :not(:first-child) {
+    padding-left: 0.5rem;
+    border-left: 1px solid var(--line);
+  }
   tbody th {
     white-space: nowrap;
   }
@@ -79,5 +95,26 @@
   .lasting {
     color: var(--trouble);
     font-weight: 600;
+  }
+  /* On a phone, each service is a list of its headings and values. */
+  @media (max-width: 699.9px) {
+    thead {
+      display: none;
+    }
+    tr {
+      display: grid;
+    }
+    tr > td[data-heading] {
+      display: grid;
+      grid-template-columns: 1fr 1fr;
+      gap: 0.6rem;
+      padding-block: 0;
+      border: 0;
+    }
+    td::before {
+      content: attr(data-heading);
+      color: var(--muted);
+      font-weight: 400;
+    }
   }
 </style>

@@ -17,6 +17,31 @@ async function breakIt(page: Page) {
   await checked(page);
 }
 
+test("an embedded stack opens with its tasks", async ({ page, context }) => {
+  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  await open(page);
+  await paste(page, BLOG);
+  await checked(page);
+  await button(page, "Share").click();
+  await expect(page.locator(".share").getByRole("status")).toContainText("The link");
+
+  const link = await page.evaluate(() => navigator.clipboard.readText());
+  await page.goto(link.replace("#", "?embed#"));
+  await expect(page.locator(".task.running").first()).toBeVisible();
+});
+
+test("on a phone, the table of Break it is not cut off", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 720 });
+  await open(page);
+  await paste(page, BLOG);
+  await checked(page);
+  await breakIt(page);
+
+  const table = page.locator(".review .services");
+  await expect(table.getByRole("cell").first()).toBeVisible();
+  expect(await table.evaluate((box) => box.scrollWidth - box.clientWidth)).toBe(0);
+});
+
 test("mistakes are counted, and a fix shows its lines before and after it is applied", async ({ page }) => {
   await open(page);
   await paste(page, SHOP);
