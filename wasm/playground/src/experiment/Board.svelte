@@ -9,7 +9,7 @@
   import { isJob } from "../simulation/standing";
   import Answer from "./Answer.svelte";
   import type { Experiment } from "./experiment.svelte";
-  import { showsOnePicture } from "./folding";
+  import { isFolded, showsOnePicture } from "./folding";
   import { texts } from "./texts";
 
   /** `leave` is called before another scenario is opened. */
@@ -67,7 +67,7 @@
   {#each columns as column (column)}
     <section
       class="column"
-      class:folded={showsOnePicture(experiment) && column !== experiment.active}
+      class:folded={isFolded(experiment, column)}
       aria-label={column.name}
       data-at={column.frame?.now}
       data-fingerprint={column.frame?.fingerprint}

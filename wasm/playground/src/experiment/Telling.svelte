@@ -5,6 +5,7 @@
   import Prose from "../widgets/Prose.svelte";
   import type { Column } from "./column.svelte";
   import type { Experiment } from "./experiment.svelte";
+  import { isFolded } from "./folding";
   import Remark from "./Remark.svelte";
   import { commandOf } from "./speech";
   import { inWords } from "./steps";
@@ -77,7 +78,9 @@
     {#each columns as column (column)}
       {@const line = lines[column.index]}
       {#if line}
-        <p class="small" class:hidden={!column.isAnswered}>{column.name}: <Remark text={line.text} swarm={column} /></p>
+        <p class="small" class:hidden={!column.isAnswered || isFolded(experiment, column)}>
+          {column.name}: <Remark text={line.text} swarm={column} />
+        </p>
       {/if}
     {/each}
   {/if}

@@ -1,5 +1,6 @@
 /** Where a phone has no room for all pictures, it shows all answers and one picture. Smaller ones could not be read. */
 import { MediaQuery } from "svelte/reactivity";
+import type { Column } from "./column.svelte";
 import type { Experiment } from "./experiment.svelte";
 
 const phone = new MediaQuery("max-width: 699.9px");
@@ -7,3 +8,6 @@ const phone = new MediaQuery("max-width: 699.9px");
 const tall = new MediaQuery("min-height: 840px");
 
 export const showsOnePicture = ({ columns }: Experiment) => phone.current && columns.length > (tall.current ? 2 : 1);
+
+export const isFolded = (experiment: Experiment, column: Column) =>
+  showsOnePicture(experiment) && column !== experiment.active;

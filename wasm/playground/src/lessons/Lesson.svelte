@@ -2,6 +2,7 @@
   /** The lesson that is open: its question, then its task, and what became of the last line. */
   import { texts } from "./texts";
   import { untrack } from "svelte";
+  import type { LessonView } from "../core";
   import type { Course } from "./course.svelte";
   import { clock } from "../messages/format";
   import { t } from "../messages";
@@ -26,7 +27,12 @@
   }
   let { course, player, prefill, focus, onopen, onlist }: Props = $props();
 
+  /** A longer task is no sentence to be read in bold letters, and stands in the sheet. */
+  const SHORT_TASK_LENGTH = 180;
+
   let lesson = $derived(course.current);
+  let task = $derived(lesson?.task ?? "");
+  let isTaskLong = $derived(task.length > SHORT_TASK_LENGTH);
   /** An earlier revision stands in the chapter of the newest. */
   let listed = $derived(course.lessons.find(({ name }) => name === lesson?.name) ?? lesson);
   let isWorking = $derived(!course.isAsking && !course.isShowing);
@@ -93,7 +99,7 @@
     return { ...step(texts.solution, () => course.showSolution()), isDisabled: hasSolution };
   }
 
-  /** A lesson has no narrator, because what happens and why is its exercise. Its sentence is what a try lacks. */
+  /** A lesson has no narrator, because what happens and why is its exercise. Its sentence is the task, or what a try lacks. */
   function cue(): Cue {
     if (course.demo) return { sentence: texts.showing, step: step(texts.shown, () => course.endShow()) };
     if (course.isAsking) return questionCue();
@@ -110,7 +116,7 @@
     // A line that only looks at the swarm is no try.
     const hasTried = (player.history?.undoCount ?? 0) > 0;
     const diagnosis = hasTried && missed ? (missed.differences?.[0] ?? missed.why) : "";
-    return { sentence: diagnosis || texts.solveIt, step: helpStep() };
+    return { sentence: diagnosis || (isTaskLong ? texts.solveIt : task), step: helpStep() };
   }
 
   $effect(() => {
@@ -130,6 +136,15 @@
   }
 </script>
 
+{#snippet introduction({ concept, demo }: LessonView)}
+  {#if concept}
+    <p class="concept"><Commands text={concept} {prefill} /></p>
+  {/if}
+  {#if demo.length > 0 && !course.isSolved && isWorking && course.race === "off"}
+    <button class="outlined" onclick={() => course.show()}>{texts.show}</button>
+  {/if}
+{/snippet}
+
 {#if lesson}
   <section class="lesson leaf" aria-label={lesson.title}>
     <div class="task">
@@ -140,12 +155,8 @@
         {/if}
       </p>
       <h1 class="hidden">{lesson.title}</h1>
-      {#if lesson.concept}
-        <p class="concept"><Commands text={lesson.concept} {prefill} /></p>
-      {/if}
-      {#if lesson.demo.length > 0 && !course.isSolved && isWorking && course.race === "off"}
-        <button class="outlined" onclick={() => course.show()}>{texts.show}</button>
-      {/if}
+      <!-- Before a long task, the introduction would push the goals out of view. -->
+      {#if !(isWorking && isTaskLong)}{@render introduction(lesson)}{/if}
       {#if course.demo}
         <Article reader={course.demo} {prefill} />
       {:else if course.isAsking}
@@ -169,10 +180,11 @@
         </div>
         {#if isRevealed && lesson.because}<p role="status"><Commands text={lesson.because} {prefill} /></p>{/if}
       {:else}
-        <p><Commands text={lesson.task} {prefill} /></p>
+        <p hidden={frame.cue?.sentence === task}><Commands text={task} {prefill} /></p>
         <Goals names={lesson.goals} goals={course.goals} />
         <Wanted {player} />
         {#if lesson.countdown_ns}<Countdown {course} {player} {lesson} onstart={() => prefill("")} />{/if}
+        {#if isTaskLong}{@render introduction(lesson)}{/if}
       {/if}
     </div>
     {#if isWorking}

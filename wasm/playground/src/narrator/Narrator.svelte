@@ -65,10 +65,6 @@
     line-height: 1.36;
     overflow-wrap: anywhere;
   }
-  /* The task and the goals of a lesson need the height more. */
-  :global([data-mode="lesson"]) .sentence {
-    max-height: 112px;
-  }
   .sentence > div {
     margin-block: auto;
   }

@@ -167,7 +167,7 @@ test("lines land at one moment, and a stuck update can be read in one layout", a
   expect(
     await answers(page)
       .first()
-      .evaluate((it) => parseFloat(getComputedStyle(it).fontSize)),
+      .evaluate((it) => parseFloat(getComputedStyle(it).fontSize) * it.currentCSSZoom),
   ).toBeGreaterThan(22);
 });
 
@@ -301,9 +301,9 @@ test("an experiment on a phone, in Korean", async ({ page }) => {
 
   // The picture follows the narrator, whose note is about four managers.
   await seek(page, 41);
-  await expect(page.locator(".happened p:has(.comment) .names")).toContainText("4");
+  await expect(page.locator(".happened [data-variants] .names")).toContainText("4");
   await expect(page.getByRole("article", { name: /^manager/ })).toHaveCount(4);
-  await expect(page.locator(".happened p:not(.hidden) .names", { hasText: "5" })).toHaveCount(0);
+  await expect(page.locator(".happened p:not(.hidden)", { hasText: "5대" })).toHaveCount(0);
 });
 
 test("an answer judges whole runs, the rows tell the played one, and the lanes show the update and the outage", async ({

@@ -271,6 +271,7 @@ test("the first minute points at its marks, answers each question, and plays at 
     "No.",
     "Noticing takes up to about 15 seconds.",
     "It joins again, but stays empty.",
+    "The website stayed up.",
   ]);
 });
 

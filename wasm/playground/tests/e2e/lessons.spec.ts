@@ -208,11 +208,21 @@ test("the large sentence is the task, and after a try what that lacks", async ({
   await type(page, "docker service ls");
   await expect(verdict(page)).toContainText("Not solved yet");
   await expect(sentence).toHaveText("Run the image nginx as the service web, with two replicas.");
+  await expect(page.getByText("with two replicas.").filter({ visible: true })).toHaveCount(1);
 
   await type(page, "docker service create --detach --name web nginx");
   await expect(sentence).toContainText(/1.*2/);
   await expect(sentence).toHaveText(await page.locator(".difference").first().innerText());
 
   await open(page, "?lang=ko#lesson=no-lost-request");
-  await expect(sentence).toContainText(/shop:2.*[가-힣]/);
+  await expect(page.locator(":is(.sentence, .lesson .task > p):visible", { hasText: /shop:2.*[가-힣]/ })).toHaveCount(
+    1,
+  );
+});
+
+test("a long task stands once, in the sheet, and leaves room for its goals", async ({ page }) => {
+  await page.setViewportSize({ width: 1366, height: 657 });
+  await begin(page, "in-for-repair");
+  await expect(page.getByText("No task may go down with it")).toHaveCount(1);
+  await expect(page.getByRole("list", { name: "Goals" })).toBeInViewport({ ratio: 0.99 });
 });

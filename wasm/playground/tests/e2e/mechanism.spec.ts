@@ -122,8 +122,12 @@ test("a request is drawn hop by hop", async ({ page }) => {
   await expect(page.locator(".has-answered")).toContainText(name);
   await expect(page.locator(".hops text")).toHaveText(["1", "3"]);
   const dot = await page.locator(".traveller").boundingBox();
-  const mark = await page.locator(".has-answered .glyph").boundingBox();
-  expect(dot && mark && Math.hypot(dot.x - mark.x, dot.y - mark.y)).toBeLessThan(mark?.width ?? 0);
+  const host = await page.locator(".card:has(.has-answered)").boundingBox();
+  if (!dot || !host) throw new Error("The request or its card is not drawn.");
+
+  // The dot ends on the lower edge of its task's card.
+  expect(Math.abs(dot.y + dot.height / 2 - host.y - host.height)).toBeLessThan(1);
+  expect(Math.abs(dot.x - host.x - host.width / 2)).toBeLessThan(host.width / 2);
   await expect(way(page)).toContainText("192.168.56.10");
   await seek(page, 25);
   await expect(way(page)).toHaveCount(0);

@@ -191,7 +191,9 @@ test("a page is taught in full screen with one key, and its tables are whole", a
   await expect(page.getByText("Update them.")).toBeVisible();
   await expect(page.getByText("List the tasks.")).toBeHidden();
   expect(
-    await page.locator(".present > pre").evaluate((it) => parseFloat(getComputedStyle(it).fontSize)),
+    await page
+      .locator(".present > pre")
+      .evaluate((it) => parseFloat(getComputedStyle(it).fontSize) * it.currentCSSZoom),
   ).toBeGreaterThan(24);
   expect(await violations(page)).toEqual([]);
 });

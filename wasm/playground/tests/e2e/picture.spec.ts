@@ -24,7 +24,8 @@ const reach = (page: Page) =>
     const covers = (a: DOMRect, b: DOMRect) =>
       a !== b && a.right > b.x && b.right > a.x && a.bottom > b.y && b.bottom > a.y;
     if (all.some((a) => all.some((b) => covers(a, b)))) return Infinity;
-    return (Math.max(...all.map((one) => one.bottom)) - stage.getBoundingClientRect().top) / stage.clientHeight;
+    const { top, height } = stage.getBoundingClientRect();
+    return (Math.max(...all.map((one) => one.bottom)) - top) / height;
   });
 const cutNames = (page: Page) =>
   page
@@ -281,7 +282,7 @@ steps:
     await page.getByRole("article").getByRole("button", { name: "web.8" }).click();
 
     const stamps = async (selector: string) => (await page.locator(selector).allInnerTexts()).sort();
-    await expect.poll(() => stamps(".zone > .stamp")).toEqual(["had 4 tasks", "✓ 3 → 4 tasks"]);
+    await expect.poll(() => stamps(".zone .stamp")).toEqual(["had 4 tasks", "✓ 3 → 4 tasks"]);
     expect(await stamps(".card .stamp:not(.struck)")).toEqual(["had 2 web tasks", "✓ chosen: had 1 web task"]);
   });
 

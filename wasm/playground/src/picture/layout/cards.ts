@@ -30,6 +30,10 @@ const SMALL_TASK_NAME_SHARE = 13 / 14;
 /** The button of the menu has a padding of its own, and so reaches into that of the card. */
 const MENU_OVERHANG = 6;
 
+/** On a narrow card, a stamp keeps only this distance from the sides. */
+const STAMP_INSET = 3;
+/** This is enough for the votes of one of several managers on one line. */
+const VOTER_WIDTH_MIN = 132;
 /** This is enough for the reason of a verdict. */
 const WORDED_WIDTH_MIN = 172;
 
@@ -66,9 +70,10 @@ export function cardStyles(outline: Outline, nodes: NodeOutline[], detail: Detai
   const isMarked = detail.tasks === "marked";
   const cellWidth = taskWidth(outline, detail);
   const taskCount = largest(nodes, (node) => node.taskCount);
-  const hasRoomForReasons = detail.tasks === "worded" && !isManager;
+  const managerWidthMin = nodes.length > 1 ? VOTER_WIDTH_MIN : least;
+  const wordedWidthMin = isManager ? managerWidthMin : WORDED_WIDTH_MIN;
   const leastWidth = Math.max(
-    hasRoomForReasons ? WORDED_WIDTH_MIN : least,
+    detail.tasks === "worded" ? wordedWidthMin : least,
     ...nodes.map((node) => textWidth(node, detail)),
   );
 
@@ -84,9 +89,10 @@ export function cardStyles(outline: Outline, nodes: NodeOutline[], detail: Detai
 
 /** Returns the place of the stamp at the foot of a card. */
 export function stampPlace(card: Rect, detail: Detail): Rect {
-  const inset = spacing(detail).foot;
+  const { foot } = spacing(detail);
+  const inset = detail.tasks === "worded" ? foot : STAMP_INSET;
   const height = detail.stampLines * STAMP_LINE_HEIGHT;
-  return { x: card.x + inset, y: bottom(card) - inset - height, width: card.width - 2 * inset, height };
+  return { x: card.x + inset, y: bottom(card) - foot - height, width: card.width - 2 * inset, height };
 }
 
 /** Returns cards side by side, all as high as the fullest. */

@@ -25,7 +25,7 @@
   }
   let { drawing, node, seat, shared, lit }: Props = $props();
 
-  const BADGE_PADDING = 8;
+  const BADGE_PADDING = 6;
   const POINTED_COUNT_MAX = 2;
 
   let { player } = $derived(drawing);

@@ -16,7 +16,7 @@
   }
   let { badge, stamp, width, lineCount }: Props = $props();
 
-  const PADDING = 8;
+  const PADDING = 6;
   const BOLD_KINDS: Stamp["kind"][] = ["winner", "candidate", "trouble"];
 
   function fits(text: string): boolean {
@@ -35,7 +35,9 @@
     if (!stamp) return undefined;
 
     const { text, summary, brief } = stamp;
-    return [text, summary ?? brief, brief, /^[✓✗★]/.exec(text)?.[0] ?? ""].find(fits);
+    return [text, summary ?? brief, brief, /^[✓✗★]/.exec(text)?.[0] ?? ""].find(
+      (words) => words !== badge && fits(words),
+    );
   });
 </script>
 
@@ -64,7 +66,7 @@
     line-height: 16px;
   }
   span {
-    padding-inline: 4px;
+    padding-inline: 3px;
     border-radius: inherit;
     color: var(--muted);
   }
