@@ -86,6 +86,13 @@
       height: 70px;
       font-size: 22px;
     }
+    /* The box is low and wide, so the lines of several variants stand side by side. */
+    .lecture :global(.narrator .happened) {
+      display: flex;
+      flex-wrap: wrap;
+      align-items: baseline;
+      column-gap: 1.2em;
+    }
     .lecture :global(.narrator.flat .steps) {
       grid-template-rows: 3.3rem;
       margin-block: auto;
