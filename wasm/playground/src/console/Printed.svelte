@@ -15,7 +15,8 @@
 
   function isCramped(table: HTMLElement, box: HTMLElement): boolean {
     const heightMax = (ROW_LINES_MAX + 0.5) * parseFloat(getComputedStyle(table).lineHeight);
-    return table.offsetWidth > box.clientWidth || table.offsetHeight / table.children.length > heightMax;
+    const rowElements = [...table.children] as HTMLElement[];
+    return table.offsetWidth > box.clientWidth || rowElements.some((row) => row.offsetHeight > heightMax);
   }
 
   /** Where even wrapped columns have too little room, each row becomes a paragraph of headings and values. */

@@ -222,7 +222,7 @@ test("the large sentence is the task, and after a try what that lacks", async ({
 
 test("a long task stands once, in the sheet, and leaves room for its goals", async ({ page }) => {
   await page.setViewportSize({ width: 1366, height: 657 });
-  await begin(page, "in-for-repair");
-  await expect(page.getByText("No task may go down with it")).toHaveCount(1);
+  await begin(page, "one-port");
+  await expect(page.getByText("cannot be reached from outside")).toHaveCount(1);
   await expect(page.getByRole("list", { name: "Goals" })).toBeInViewport({ ratio: 0.99 });
 });

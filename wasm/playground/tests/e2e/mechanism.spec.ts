@@ -125,8 +125,8 @@ test("a request is drawn hop by hop", async ({ page }) => {
   const host = await page.locator(".card:has(.has-answered)").boundingBox();
   if (!dot || !host) throw new Error("The request or its card is not drawn.");
 
-  // The dot ends on the lower edge of its task's card.
-  expect(Math.abs(dot.y + dot.height / 2 - host.y - host.height)).toBeLessThan(1);
+  // The dot comes from the manager, and ends on the upper edge of its task's card.
+  expect(Math.abs(dot.y + dot.height / 2 - host.y)).toBeLessThan(1);
   expect(Math.abs(dot.x - host.x - host.width / 2)).toBeLessThan(host.width / 2);
   await expect(way(page)).toContainText("192.168.56.10");
   await seek(page, 25);

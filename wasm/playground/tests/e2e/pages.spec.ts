@@ -285,3 +285,11 @@ test("a command that only reads leaves the opening of Free play", async ({ page 
   await type(page, "docker node ls");
   await expect(page.locator(".sentence")).toHaveText(opening);
 });
+
+test("beside a page, a table of the console does not wrap into single words", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 800 });
+  await open(page, "#page=course-day");
+  await type(page, "docker service create -d --name my-database --replicas 2 redis:6.2.5-alpine");
+  await type(page, "docker service ps my-database");
+  await expect(page.getByRole("log").locator(".table")).toHaveClass(/stacked/);
+});

@@ -95,7 +95,7 @@ function riseTo({ seats }: Plan, { card, dock }: Seat, from: Point): Point[] {
 function ascentTo(plan: Plan, { card }: Seat, shift = 0): [Point, ...Point[]] {
   const floor = floorOf(plan);
   const end = { x: footOf(card).x + clamp(shift, -card.width / 4, card.width / 4), y: bottom(card) };
-  const isBelow = ({ card: other }: Seat) => other.y > card.y && other.x < end.x && end.x < right(other);
+  const isBelow = ({ card: other }: Seat) => other.y >= end.y && other.x < end.x && end.x < right(other);
   if (![...plan.seats.values()].some(isBelow)) return [{ x: end.x, y: floor }, end];
 
   const start = { x: card.x - GUTTER, y: floor };

@@ -2,7 +2,8 @@
 import type { Requests, WayView } from "../../core";
 import type { Task } from "../../simulation/tasks";
 import type { Drawing } from "../drawing.svelte";
-import { curve, lengthOf, pathOf, topOf, type Point, type Rect } from "../layout/geometry";
+import { centre, curve, lengthOf, pathOf, topOf, type Point, type Rect } from "../layout/geometry";
+import type { Seat } from "../layout/plan";
 import { entryPath, floorOf, hopPath } from "../layout/routes";
 import { way, type Stream } from "./stream";
 
@@ -43,6 +44,9 @@ interface Road {
   density: number;
 }
 
+/** Workers in several rows share their road as they do their wire, or it would run along the edges of their cards. */
+const terminusOf = (seat: Seat): Seat => (seat.isManager ? seat : { ...seat, card: seat.dock });
+
 /** The paths of one plan. A busy cluster asks for the same ones in every second, so each is made once. */
 export class Roads {
   readonly #roads = new Map<string, Road>();
@@ -58,9 +62,12 @@ export class Roads {
     const goal = this.seats.get(host);
     if (!entrance || !goal || this.#roads.has(key)) return this.#roads.get(key);
 
-    const entry = entryPath(this.plan, client, entrance);
-    const hop = hopPath(this.plan, entrance, goal);
-    const points = [...entry, ...hop];
+    const from = terminusOf(entrance);
+    const to = terminusOf(goal);
+    const entry = entryPath(this.plan, client, from);
+    const hop = from.card === to.card ? [] : hopPath(this.plan, from, to);
+    // Between the two, a request passes behind the card at which it has entered.
+    const points = hop.length > 0 ? [...entry, centre(entrance.card), ...hop] : entry;
 
     const road = {
       band: pathOf(entry),
