@@ -3,14 +3,13 @@
   import { untrack } from "svelte";
   import { frame } from "../frame/state.svelte";
   import { t } from "../messages";
-  import { lastStop } from "../narrator/sentences";
   import { largest } from "../picture/layout/blocks";
   import { Planner } from "../picture/planner.svelte";
   import Stage from "../picture/Stage.svelte";
   import { isJob } from "../simulation/standing";
   import Answer from "./Answer.svelte";
   import type { Experiment } from "./experiment.svelte";
-  import { showsOnePicture } from "./folding";
+  import { isFolded, showsOnePicture } from "./folding";
   import { texts } from "./texts";
 
   /** `leave` is called before another scenario is opened. */
@@ -49,18 +48,16 @@
     if (isPlaying || now === restedAt) return;
 
     restedAt = now;
-    untrack(() => unfoldNarrated(now));
+    untrack(() => unfoldNarrated());
   });
 
   /** Where only one picture is shown, makes it one that the narrator speaks of. */
-  function unfoldNarrated(now: number) {
+  function unfoldNarrated() {
     // The console and the sheet belong to the shown variant, and must not change while they are in use.
     if (!showsOnePicture(experiment) || experiment.chosen || frame.isDrawerOpen) return;
 
-    const stop = lastStop(experiment.playback?.stops ?? [], now);
-    if (!stop) return;
-
-    const { variants = [] } = stop.comments[0] ?? stop.events[0] ?? {};
+    const { sentence, lines = [] } = experiment.speech ?? {};
+    const { variants = [] } = sentence ?? lines.find(Boolean) ?? {};
     const narrated = columns.filter(({ index }) => variants.includes(index));
     if (!narrated.some((column) => column === experiment.active)) experiment.look(narrated[0] ?? null);
   }
@@ -70,7 +67,7 @@
   {#each columns as column (column)}
     <section
       class="column"
-      class:folded={showsOnePicture(experiment) && column !== experiment.active}
+      class:folded={isFolded(experiment, column)}
       aria-label={column.name}
       data-at={column.frame?.now}
       data-fingerprint={column.frame?.fingerprint}
