@@ -138,7 +138,7 @@ fn a_headline_answers_what_was_asked_and_no_cure_has_the_mark_of_its_harm() {
           ✓ 2 replicas: web stays up
         what-if-a-worker-dies-during-the-update
           ✗ stop-first: shop is down for about 16s in 6 of 10 runs
-          ✓ start-first: shop stays up
+          ! start-first: shop stays up
         what-if-a-zone-is-lost
           ✗ 1 manager: web ends with 4/6 replicas
           ✓ 3 managers: web ends with 6/6 replicas
@@ -148,10 +148,10 @@ fn a_headline_answers_what_was_asked_and_no_cure_has_the_mark_of_its_harm() {
           ✗ all at once: web drops to 0/6 available replicas
         what-if-nothing-reserves-memory
           ✗ no reservations: db is down repeatedly, about 33s in total
-          ! reservations: db stays up
+          ! reservations: db stays up. web stays down
         what-if-the-database-is-pinned
           ✗ free to move: The data of db is left behind
-          ! pinned: The data of db is kept
+          ! pinned: The data of db is kept. db is down for about 1m3s
         what-if-the-image-is-bad
           ! pause: 1 of shop's 3 tasks fails again and again
           ✓ roll back: shop ends with 3/3 replicas
@@ -163,21 +163,21 @@ fn a_headline_answers_what_was_asked_and_no_cure_has_the_mark_of_its_harm() {
           ✗ no health check: 84% of the requests fail
           ✓ health check: No requests fail
         what-if-the-node-is-drained-first
-          ✗ switched off: 10 of 1100 requests fail
+          ✗ switched off: 1% of the requests fail
           ✓ drained first: No requests fail
         what-if-the-registry-is-away
           ✗ as usual: 1 of shop_web's 3 tasks fails again and again
           ✓ resolve-image changed: shop_web ends with 3/3 replicas
         what-if-the-update-has-a-health-check
-          ✗ no health check: 11% of the requests fail
-          ✗ start-first, no check: 8% of the requests fail
+          ✗ no health check: 12% of the requests fail
+          ✗ start-first, no check: 9% of the requests fail
           ✓ health check: No requests fail
         what-if-there-is-no-spare-worker
           ✗ 3 workers: web ends with 4/6 replicas
           ✓ 4 workers: web ends with 6/6 replicas
         what-if-traffic-grows-tenfold
           ✓ today: No requests fail
-          ✗ ten times: 91% of the requests fail
+          ✗ ten times: 92% of the requests fail
           ✓ ten times, 6 replicas: No requests fail
         what-if-two-managers-fail
           ✗ 3 managers: The quorum is lost

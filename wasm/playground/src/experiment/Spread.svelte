@@ -14,7 +14,9 @@
   let runCount = $derived(outcomes.reduce((sum, outcome) => sum + outcome.runs, 0));
 
   function kindOf({ worst, topic }: RunOutcome): string {
-    if (hasCode(worst, "answer.update_is")) return words(worst.args.state.text, worst.args.state);
+    if (hasCode(worst, "answer.update_is") || hasCode(worst, "answer.rollback_is")) {
+      return words(worst.args.state.text, worst.args.state);
+    }
     return topic ? (texts.topics[topic] ?? texts.otherTopic) : texts.noHarm;
   }
 

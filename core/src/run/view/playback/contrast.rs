@@ -27,8 +27,10 @@ fn distance(a: &PlayedRun, b: &PlayedRun, at: SimTime) -> u64 {
     if a.lacks_quorum(at) != b.lacks_quorum(at) {
         sum += WHOLE;
     }
+    // That one run has kept its data shows best once its tasks use that data again.
     if a.has_lost_data(at) != b.has_lost_data(at) {
-        sum += WHOLE;
+        let are_complete = a.has_all_tasks(at) && b.has_all_tasks(at);
+        sum += if are_complete { 3 * WHOLE } else { WHOLE };
     }
     sum
 }
@@ -54,6 +56,11 @@ impl PlayedRun {
             ),
             None => 0,
         }
+    }
+
+    fn has_all_tasks(&self, at: SimTime) -> bool {
+        let mut services = self.uptimes.iter().map(|it| it.service.as_str());
+        services.all(|service| self.missing_share(service, at) == 0)
     }
 
     fn lacks_quorum(&self, at: SimTime) -> bool {

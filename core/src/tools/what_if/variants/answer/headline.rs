@@ -8,6 +8,7 @@ use super::statement::{Statement, in_runs};
 use crate::run::report::document::Rating;
 use crate::run::report::finding::FindingSeverity;
 use crate::state::message::Message;
+use crate::state::message::answer::sentences;
 use crate::tools::what_if::variants::facts::{FactKey, FactValue, OutcomeFact, sentence};
 
 /// The answer for a variant in one clause, with round numbers.
@@ -83,8 +84,15 @@ pub(super) fn headlines(
             Rating::Good
         };
 
-        let clause = clause(answer, lead);
-        headlines.push(AnswerHeadline { clause, rating });
+        // Words that are all good would leave the warning without a reason.
+        let mut words = clause(answer, lead);
+        if !is_bad && let Some(price) = serious_harm(answer) {
+            words = sentences(words, clause(answer, price));
+        }
+        headlines.push(AnswerHeadline {
+            clause: words,
+            rating,
+        });
     }
     headlines
 }
@@ -112,17 +120,25 @@ fn lead<'s, 'f>(
     distinctive.or_else(|| answer.statements().next())
 }
 
-/// Whether an answer states an outage, a loss of data or a harm that lasts.
-fn has_serious_harm(answer: &VariantAnswer<'_, '_>) -> bool {
+/// Returns the first statement of an answer on an outage, a loss of data or a harm that lasts.
+fn serious_harm<'s, 'f>(answer: &VariantAnswer<'s, 'f>) -> Option<&'s Statement<'f>> {
     let mut statements = answer.statements();
-    statements.any(|it| it.is_grave() || it.harm.is_some_and(|harm| harm.is_lasting))
+    statements.find(|it| it.is_grave() || it.harm.is_some_and(|harm| harm.is_lasting))
 }
 
-/// Whether a good `lead` has a price that was asked about too, or fails in other runs.
+fn has_serious_harm(answer: &VariantAnswer<'_, '_>) -> bool {
+    serious_harm(answer).is_some()
+}
+
+/// Whether a good `lead` has a price that was asked about too, or other runs break it or end with
+/// a harm that lasts.
 fn has_drawback(answer: &VariantAnswer<'_, '_>, lead: &Statement<'_>) -> bool {
     let mut statements = answer.sample.statements.iter();
     has_serious_harm(answer)
-        || statements.any(|it| it.harm.is_some() && !it.keys.is_disjoint(&lead.keys))
+        || statements.any(|it| {
+            it.harm
+                .is_some_and(|harm| harm.is_lasting || !it.keys.is_disjoint(&lead.keys))
+        })
 }
 
 /// Words a statement with the numbers of the shown run. It counts the runs of all starts, and so

@@ -57,8 +57,10 @@ pub(crate) fn for_fact(fact: &OutcomeFact) -> Message {
 /// Returns `None` if the fact has neither.
 pub(crate) fn roughly(fact: &OutcomeFact) -> Option<Message> {
     if let FactValue::SomeFail { failed, sent } = fact.meaning {
-        // Rounded down, 100% means that no request is answered.
-        let percent = failed.saturating_mul(100).checked_div(sent)?;
+        // 100% has to mean that no request is answered.
+        let percent_max = if failed < sent { 99 } else { 100 };
+        let hundredfold = failed.saturating_mul(100).saturating_add(sent / 2);
+        let percent = hundredfold.checked_div(sent)?.min(percent_max);
         return Some(match percent {
             0 => for_fact(fact).rounded(),
             _ => answer::share_fails(percent, fact.title.clone()),
