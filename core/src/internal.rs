@@ -281,7 +281,7 @@ pub mod plan {
 
     pub use crate::tools::deploy::plan::{
         Deployment, DeploymentPlan, PlanOptions, RiskKind, SettledCluster, document, likely_stack,
-        plan_in_session, render,
+        plan_in_session, render, view,
     };
 }
 

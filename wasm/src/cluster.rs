@@ -2,7 +2,6 @@
 
 use swarmlab_core::internal::import::ImportView;
 use swarmlab_core::internal::plan::{self, Deployment};
-use swarmlab_core::internal::report::document::DocumentView;
 use wasm_bindgen::prelude::*;
 
 use crate::console::Console;
@@ -28,7 +27,7 @@ impl Console {
             assumed: Vec::new(),
         };
         let plan = plan::plan_in_session(&self.console, &deployment)?;
-        Ok(to_json(&DocumentView::of(plan::document(&plan))))
+        Ok(to_json(&plan::view(&plan)))
     }
 
     /// The running stack that such files most likely are a new version of.

@@ -138,3 +138,28 @@ fn reservations_stay_without_a_leader() {
     assert!(console.simulation().swarm().leader.scheduler.is_none());
     assert_eq!(free(&console), before);
 }
+
+#[test]
+fn the_view_of_a_plan_says_a_problem_once_and_its_sizes_in_whole_units() {
+    let cluster = "cluster: {managers: [{name: m, memory: 4000000001}]}";
+    let (scenario, _) = ParsedScenario::parse(cluster).expect("a scenario");
+    let mut console = Console::start(scenario, Budget::RUN).expect("a console");
+    let stack =
+        "services: {web: {image: nginx, deploy: {resources: {reservations: {memory: 5G}}}}}";
+    assert!(console.write_file("s.yml", stack));
+
+    let deployment = Deployment {
+        stack: "s".to_owned(),
+        files: vec!["s.yml".to_owned()],
+        prune: false,
+        assumed: Vec::new(),
+    };
+    let view = plan::view(&plan::plan_in_session(&console, &deployment).expect("a plan"));
+    let shown = format!("{:?}", view.parts);
+    assert_eq!(shown.matches('✗').count(), 1, "{shown}");
+    assert!(
+        shown.contains("3814 MiB") && !shown.contains("--all"),
+        "{shown}"
+    );
+    assert!(view.html.contains("Cannot be placed"), "{}", view.html);
+}

@@ -224,15 +224,17 @@ impl FilterChange for ResourceChange {
     fn describe(&self, node: &str) -> Message {
         match self {
             Self::FreeCpu { amount_nano } => message::free_cpu(&cpus(*amount_nano), node),
-            Self::FreeMemory { amount_bytes } => message::free_memory(&bytes(*amount_bytes), node),
+            Self::FreeMemory { amount_bytes } => {
+                message::free_memory(&at_least(*amount_bytes), node)
+            }
             Self::FreeGeneric { resource, amount } => {
                 message::free_resource(&amount.to_string(), resource, node)
             }
             Self::AddCpu { amount_nano } => message::add_cpu(node, &cpus(*amount_nano)),
-            Self::AddMemory { amount_bytes } => message::add_memory(node, &bytes(*amount_bytes)),
+            Self::AddMemory { amount_bytes } => message::add_memory(node, &at_least(*amount_bytes)),
             Self::LowerCpu { amount_nano } => message::reserve_less_cpu(&cpus(*amount_nano)),
             Self::LowerMemory { amount_bytes } => {
-                message::reserve_less_memory(&bytes(*amount_bytes))
+                message::reserve_less_memory(&at_most(*amount_bytes))
             }
         }
     }
@@ -311,6 +313,21 @@ pub(crate) fn cpus(nano: i64) -> String {
         format!("{sign}{whole}")
     } else {
         format!("{sign}{whole}.{fraction}")
+    }
+}
+
+const MEBIBYTE: i64 = 1 << 20;
+
+/// Formats the memory that a task lacks, rounded up to whole MiB.
+fn at_least(amount_bytes: i64) -> String {
+    bytes(amount_bytes.saturating_add(MEBIBYTE - 1) / MEBIBYTE * MEBIBYTE)
+}
+
+/// Formats the memory that a task may reserve, rounded down to whole MiB unless none would be left.
+fn at_most(amount_bytes: i64) -> String {
+    match amount_bytes / MEBIBYTE {
+        0 => bytes(amount_bytes),
+        count => bytes(count * MEBIBYTE),
     }
 }
 

@@ -78,13 +78,13 @@ pub struct ItemView {
 }
 
 impl DocumentView {
-    /// Converts a document to serializable data.
-    pub fn of(document: Document) -> Self {
+    /// Converts the `shown` form of the `full` document to serializable data.
+    pub(crate) fn of(full: &Document, shown: Document) -> Self {
         Self {
-            html: html(&document),
-            headline: document.headline,
-            mark: document.verdict.mark().into(),
-            parts: document.parts.into_iter().map(part_view).collect(),
+            html: html(full),
+            headline: shown.headline,
+            mark: shown.verdict.mark().into(),
+            parts: shown.parts.into_iter().map(part_view).collect(),
         }
     }
 }

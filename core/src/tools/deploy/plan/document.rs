@@ -11,7 +11,7 @@ use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
 use crate::docker::compose::LABEL_IMAGE;
 use crate::run::report::document::{
-    Document, DocumentPart, FileLocation, ListItem, Rating, Table, TestCase, text,
+    Document, DocumentPart, DocumentView, FileLocation, ListItem, Rating, Table, TestCase, text,
 };
 use crate::run::report::finding::FindingKind;
 use crate::run::report::finding::{FindingSeverity, OUTAGE_MIN_NS, untested};
@@ -34,6 +34,25 @@ const WIDTH: usize = 100;
 /// Renders a plan as text.
 pub fn render(plan: &DeploymentPlan) -> String {
     text(&document(plan), WIDTH)
+}
+
+/// Returns a plan as the playground shows it: the short report, and the whole one as its HTML file.
+pub fn view(plan: &DeploymentPlan) -> DocumentView {
+    let full = document(plan);
+    // A refused deployment has nothing to shorten.
+    if plan.refusal.is_some() {
+        return DocumentView::of(&full, full.clone());
+    }
+
+    let mut short = plan
+        .verdict
+        .short_report(&full, &|form| folded_parts(plan, form));
+    // The last note names the option `--all`, which the page does not have.
+    if let Some(DocumentPart::List(notes)) = short.parts.last_mut() {
+        notes.pop();
+        notes.push(ListItem::new("The saved report has all details."));
+    }
+    DocumentView::of(&full, short)
 }
 
 /// Returns the report of a plan as a [`Document`], which can be rendered in several formats.

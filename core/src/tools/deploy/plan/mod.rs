@@ -38,7 +38,7 @@ pub use crate::tools::advice::rehearse::{RiskKind, SettledCluster};
 pub(crate) use assume_nodes::{RequiredNodeAttributes, specs_of};
 pub(crate) use changes::{ChangeKind, Field, ObjectChange};
 pub(crate) use document::{change_items, folded_parts};
-pub use document::{document, render};
+pub use document::{document, render, view};
 pub(crate) use external::{assume_external, assume_unread};
 pub(crate) use losses::Loss;
 pub(crate) use names::valid_name;
