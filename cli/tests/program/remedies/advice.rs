@@ -683,3 +683,17 @@ services:
         ✗ The check fails. It played a sample of 1 seed. No failure was tried.
     "#]].assert_eq(&out);
 }
+
+#[test]
+fn a_cost_stands_under_the_fix_that_has_it() {
+    let database = "b: {image: 'postgres:16', environment: [POSTGRES_PASSWORD_FILE=/key], \
+        volumes: ['/srv/db:/var/lib/postgresql/data'], ports: ['82:5432'], \
+        deploy: {update_config: {order: start-first}}}";
+    let (report, _) = Owner::of(database).ask_for_verdict("plan");
+    let fix_with_cost =
+        tested_fixes(&report).find(|it| it.contains("Cost: each update of b drops"));
+    assert!(
+        fix_with_cost.is_some_and(|it| it.contains("stop-first") && !it.contains("pin b")),
+        "{report}"
+    );
+}

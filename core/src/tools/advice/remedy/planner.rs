@@ -327,21 +327,29 @@ impl FixPlanner<'_> {
         shortages.any(|shortage| before.iter().all(|it| it.id != shortage.id))
     }
 
-    /// Returns a verdict without the findings that another change is blamed for. That is the first
-    /// change of their service. Missing tasks stay in it, because any change can take the room of
-    /// another service.
+    /// Returns the change that is blamed for a finding: the first change of its service that leads
+    /// to it alone, or else the first of all.
+    fn blamed_for(&self, finding: &RatedFinding) -> Option<&RemedyChange> {
+        let service = finding.service()?;
+        let chosen = self.slots.iter().filter_map(|slot| slot.chosen.as_ref());
+        let mut of_service = chosen.filter(|(change, _)| change.service() == Some(service));
+
+        let alone = of_service.clone().find(|(_, it)| it.leads_to(finding.kind));
+        let (change, _) = alone.or_else(|| of_service.next())?;
+        Some(change)
+    }
+
+    /// Returns a verdict without the findings that another change is blamed for. Missing tasks stay
+    /// in it, because any change can take the room of another service.
     fn without_effects_of_others(
         &self,
         after: &Verdict,
         finding: &RatedFinding,
         change: &RemedyChange,
     ) -> Verdict {
-        let changes = self.changes();
         let mut verdict = after.clone();
         verdict.findings.retain(|other| {
-            let mut of_service = changes.iter().filter(|it| it.service().is_some());
-            let blamed = of_service.find(|it| it.service() == other.service());
-            blamed.is_none_or(|it| *it == change)
+            self.blamed_for(other).is_none_or(|it| it == change)
                 || other.id == finding.id
                 || other.kind_and_subject() == finding.kind_and_subject()
                 || other.kind == FindingKind::Short

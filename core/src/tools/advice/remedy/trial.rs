@@ -17,7 +17,7 @@ use crate::state::message::finding::hint;
 use crate::state::model::{PublishMode, Service};
 use crate::swarm::Swarm;
 use crate::swarm::restart_risk::with_conditions;
-use crate::tools::advice::rehearse::share_network;
+use crate::tools::advice::rehearse::{share_network, spec_findings};
 
 /// The input of a command, to which remedies are applied. The default methods suit a scenario file.
 pub(crate) trait RemedyInput: Sync {
@@ -106,9 +106,16 @@ pub(crate) struct ProbedChange {
     costs: Vec<String>,
     /// The findings of the update that `costs` describes.
     update_findings: Vec<SwarmFinding>,
+    /// The kinds of the findings that the spec of the service has with this change alone.
+    spec_kinds: Vec<FindingKind>,
 }
 
 impl ProbedChange {
+    /// Whether the spec has a kind of finding with this change, even without the other changes.
+    pub(super) fn leads_to(&self, kind: FindingKind) -> bool {
+        self.spec_kinds.contains(&kind)
+    }
+
     /// Returns this result without the costs of an update that other changes of `service` remove.
     /// `changed` is the settled cluster with all changes.
     pub(crate) fn beside_other_changes(&self, service: &str, changed: &Simulation) -> Self {
@@ -269,10 +276,12 @@ impl TrialCluster<'_> {
         }
         costs.extend(deeper_drop_cost(service, &without_change, &with_change));
 
+        let of_spec = spec_findings(changed.swarm(), self.scenario, &|it| it.name() == service);
         Ok(ProbedChange {
             adds_nodes,
             costs,
             update_findings,
+            spec_kinds: of_spec.iter().map(|it| it.kind).collect(),
         })
     }
 
