@@ -1043,6 +1043,9 @@ export interface MessageArgs {
   /** What helps against `updated`.
    * @example any update of the service resumes it; --update-failure-action and --update-max-failure-ratio keep it from pausing */
   "check.continue_update": Record<never, never>;
+  /** What helps against requests that fail during a deployment, in which no node fails.
+   * @example let clients retry */
+  "check.retry_in_deployment": Record<never, never>;
   /** What helps against `answered`.
    * @example let clients retry, or use a load balancer that checks the health of the nodes */
   "check.retry_requests": Record<never, never>;

@@ -36,6 +36,8 @@ messages! {
     continue_update() =
         "any update of the service resumes it; --update-failure-action and \
          --update-max-failure-ratio keep it from pausing";
+    /// What helps against requests that fail during a deployment, in which no node fails.
+    retry_in_deployment() = "let clients retry";
     /// What helps against `answered`.
     retry_requests() =
         "let clients retry, or use a load balancer that checks the health of the nodes";

@@ -918,6 +918,7 @@ export const ko: Wording<OwnCode> = {
     "스웜은 닿지 않는 태스크를 멈추지 못합니다. 데이터를 보관하는 쪽에서 두 번째 태스크를 거부해야 합니다",
   "check.continue_update": () =>
     "서비스를 업데이트하면 계속됩니다. --update-failure-action과 --update-max-failure-ratio를 쓰면 저절로 계속됩니다",
+  "check.retry_in_deployment": () => "클라이언트가 다시 시도하게 하세요",
   "check.retry_requests": () => "클라이언트가 다시 시도하거나, 로드 밸런서가 노드의 상태를 확인하게 하세요",
   "check.running_and_serving": () =>
     "`running`은 docker처럼 연결이 끊긴 노드의 태스크도 세고, `serving`은 실제로 실행 중인 컨테이너만 셉니다",

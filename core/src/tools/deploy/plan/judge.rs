@@ -13,7 +13,7 @@ use crate::run::report::verdict::failing::FindingGround;
 use crate::run::scenario::{Existing, ParsedScenario};
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
-use crate::state::message::finding;
+use crate::state::message::{check, finding};
 use crate::state::model::{Service, ServiceSpec, SpecPart, TaskName};
 use crate::state::registry::familiar;
 use crate::state::store::Store;
@@ -359,8 +359,10 @@ fn route_findings(plan: &DeploymentPlan, mask: &ValueMask) -> impl Iterator<Item
     plan.routes.iter().filter_map(|result| {
         let route = &mask.text(&result.route);
         if !result.stays_broken {
-            return SwarmFinding::requests(route, result.failed_requests, result.requests)
-                .map(Into::into);
+            let mut failed =
+                SwarmFinding::requests(route, result.failed_requests, result.requests)?;
+            failed.remedy = Some(check::retry_in_deployment());
+            return Some(failed.into());
         }
 
         let cut = plan.cut_routes.iter().find(|cut| cut.route == result.route);
