@@ -7,6 +7,7 @@ use proptest::prelude::*;
 use swarmlab_core::internal::context::RecordKind;
 use swarmlab_core::internal::import::{InspectOutput, import};
 use swarmlab_core::internal::plan::{Deployment, DeploymentPlan, PlanOptions, RiskKind};
+use swarmlab_core::internal::report::stalls;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 
@@ -157,6 +158,15 @@ fn check_agreement(history: String, next: &str) -> Result<(), TestCaseError> {
     let text = imported(&outputs).to_yaml();
     let (copy, import) = play(&format!("{text}{files}"));
     let (of_import, of_swarm) = (planned(&copy, &import), planned(&scenario, &swarm));
+
+    // Only the leader's memory says that an update waits for a task which is gone. The import lets
+    // such an update finish, and has to say so.
+    if stalls::render(&stalls::of(&swarm)).contains("a task that was removed before it ran") {
+        let mut assumed = of_import.verdict.assumed.iter();
+        prop_assert!(assumed.any(|it| it.kind == "unfinished"), "{}", text);
+        return Ok(());
+    }
+
     prop_assert_eq!(
         answer(&of_import, &of_import),
         answer(&of_swarm, &of_import),

@@ -376,6 +376,7 @@ impl Verdict {
         (is_exhaustive && assumption.is(AssumptionKind::Straggler))
             || (self.passes && assumption.is(AssumptionKind::Uncounted))
             || (self.passes && assumption.is(AssumptionKind::ExcludedGroups))
+            || (self.passes && assumption.is(AssumptionKind::Unfinished))
             || NEVER_FOLDED.iter().any(|&kind| assumption.is(kind))
     }
 

@@ -64,7 +64,15 @@ impl FilmFrame {
         let leads = |node| swarm.can_act() && swarm.kernel.raft.member_on(node) == swarm.acting();
 
         let mut containers = task_containers(run, hosts);
-        for plain in sights.standalones.iter().filter(|it| it.is_running) {
+        // While `docker restart` waits for the container of a task to stop, both lists have it.
+        let ids = &swarm.kernel.ids;
+        let task_ids: Vec<String> = containers
+            .iter()
+            .filter_map(|it| Some(ids.text(it.task?)))
+            .collect();
+        let is_of_running_task = |name: &str| task_ids.iter().any(|id| name.ends_with(id));
+        let plain_containers = sights.standalones.iter();
+        for plain in plain_containers.filter(|it| it.is_running && !is_of_running_task(&it.name)) {
             containers.push(FilmedContainer {
                 name: plain.name.clone(),
                 host: hosts[&NodeId(plain.node)].clone(),
