@@ -146,6 +146,7 @@ fn assert_fixes_leave_what_is_said(owner: &Owner, command: &str) {
         // The answer also says what holds, which is no harm that could be left.
         let is_harm = !sentence.starts_with("The managers keep")
             && !sentence.starts_with("Every")
+            && !sentence.starts_with("No service went down")
             && !sentence.contains(" kept serving");
         assert!(
             !is_harm || said.iter().any(|it| sentence.starts_with(it)),
@@ -194,6 +195,19 @@ fn the_edits_of_two_fixes_of_a_service_do_not_replace_each_other() {
     };
     let services = format!("{}, {}", database("one"), database("two"));
     assert_fixes_leave_what_is_said(&Owner::of(&services), "check --runs 40");
+}
+
+#[test]
+fn a_fix_with_several_edits_raises_the_version_for_all_of_them() {
+    // The fix sets `replicas` and `rollback_config`, and only the latter needs a newer `version`.
+    let services = "one: {image: nginx, ports: ['81:80'], deploy: {replicas: 1, \
+                    restart_policy: {condition: none}, update_config: {parallelism: 0}}}";
+    let owner = Owner::of(services);
+
+    let (report, _) = owner.ask("check --runs 40");
+
+    assert!(report.contains("rollback_config:"), "{report}");
+    assert_fixes_leave_what_is_said(&owner, "check --runs 40");
 }
 
 #[test]

@@ -92,7 +92,7 @@ impl RemedyInput for StackReview<'_> {
         }
 
         let service = change.service().unwrap_or_default();
-        stack_edits.extend(self.write_version(service, &keys.join(", ")));
+        stack_edits.extend(self.write_version(service, &keys));
         joined_edits(stack_edits)
     }
 }

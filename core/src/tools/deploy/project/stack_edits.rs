@@ -137,17 +137,22 @@ impl StackReview<'_> {
     }
 
     /// Returns edits that raise the `version` of a service's stack files, if it is too old for
-    /// `keys`. Docker requires the same version in all files of a stack.
-    pub(super) fn write_version(&self, service: &str, keys: &str) -> Vec<StackEdit> {
+    /// the `keys` of some edit. Docker requires the same version in all files of a stack.
+    pub(super) fn write_version(&self, service: &str, keys: &[String]) -> Vec<StackEdit> {
         let Some(written) = self.services.get(service) else {
             return Vec::new();
         };
 
+        // Each edit gets a service of its own, because several may set `deploy`.
+        let services = keys.iter().enumerate();
+        let services: Vec<_> = services
+            .map(|(index, keys)| format!("s{index}: {{{keys}}}"))
+            .collect();
+        let with_keys = format!("services: {{{}}}", services.join(", "));
+
         let edits = written.stack.files.iter().filter_map(|file| {
             let mut writer = self.writer(file)?;
-            let version = writer
-                .outline
-                .version_for(&format!("services: {{any: {{{keys}}}}}"))?;
+            let version = writer.outline.version_for(&with_keys)?;
             writer.merge(&[], &json!({"version": version}));
             writer.edits.pop()
         });
