@@ -362,6 +362,9 @@ fn on_service(sentence: &str, film: &Film) -> Option<bool> {
     Some(
         if let Some([who, state]) = blanks(sentence, "The update of {} {}|The rollback of {} {}") {
             is_update_as_stated(who, state, film)
+        } else if let Some([who, why]) = blanks(sentence, "Swarm does not roll {} back, because {}")
+        {
+            holds_for(who, |service| is_release_kept(service, why, film))
         } else if let Some([service, image, others]) =
             blanks(sentence, "{} is set to the image {}, but {}")
         {
@@ -433,6 +436,9 @@ fn is_update_as_stated(service: &str, state: &str, film: &Film) -> bool {
         status.started_at.zip(status.completed_at),
     ) {
         (Some([time]), Some((from, until))) => lasts(time, until.since(from)),
+        _ if state == "is counted as complete" => {
+            status.state == UpdateState::Completed && has_failed_task(service, film)
+        }
         _ if film.finding("update-stuck", service).is_some() => state == "is stuck",
         _ if matches!(
             status.state,
@@ -443,6 +449,25 @@ fn is_update_as_stated(service: &str, state: &str, film: &Film) -> bool {
         }
         _ => state == "has not ended" && status.completed_at.is_none(),
     }
+}
+
+/// Whether a release whose tasks fail has stayed, for the stated reason.
+fn is_release_kept(service: &str, why: &str, film: &Film) -> bool {
+    let state = match why {
+        "the failure action is `pause`" => "is paused",
+        "the new tasks fail only after the monitor period of 5s" => "is counted as complete",
+        _ => return false,
+    };
+    is_update_as_stated(service, state, film) && has_failed_task(service, film)
+}
+
+/// Whether a task of a service has exited with an error of its own.
+fn has_failed_task(service: &str, film: &Film) -> bool {
+    let slots = film.slots();
+    let of_service = slots.iter().filter(|slot| slot.service == service);
+    of_service
+        .flat_map(|slot| film.tasks_of(slot.name))
+        .any(|task| task.status.err == "task: non-zero exit (1)")
 }
 
 /// Returns the worst that the plain report says of the data of a service.

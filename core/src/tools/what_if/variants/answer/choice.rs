@@ -82,7 +82,7 @@ enum SentenceNeed {
 enum AnswerPart {
     /// The statement with this index.
     Statement(usize),
-    /// A sentence about the experiment, and not about some runs.
+    /// A sentence that is no statement of the sample, and is printed as it is.
     Remark(Message),
 }
 
@@ -194,7 +194,7 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
         self.add_services_up(SentenceNeed::Required);
     }
 
-    /// Says why the shown run keeps each release whose tasks do not work.
+    /// Says why the shown run keeps each release whose tasks do not work, and in how many runs.
     fn add_reasons_against_rollback(&mut self) {
         let mut by_reason: Vec<(&Message, Vec<&str>)> = Vec::new();
         let shown_facts = self.sample.runs[self.shown].facts.iter();
@@ -209,8 +209,17 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
         }
 
         for (why, services) in by_reason.into_iter().take(TOPIC_SENTENCE_COUNT_MAX) {
+            let has_reason = |run: &usize| {
+                services.iter().all(|service| {
+                    let mut facts = self.sample.runs[*run].facts.iter();
+                    facts.any(|it| it.subject == *service && it.no_rollback.as_ref() == Some(why))
+                })
+            };
+            let runs = (0..self.sample.runs.len()).filter(has_reason).collect();
+
             let services = sentence::each_of(services.into_iter());
-            let remark = release::not_rolled_back(services, why.clone());
+            let reason = release::not_rolled_back(services, why.clone());
+            let remark = in_runs(reason, self.sample.count(&runs), self.sample.total());
             self.parts.push(AnswerPart::Remark(remark));
         }
     }
