@@ -128,7 +128,13 @@ impl Owner {
                 let (_, after) = changed.ask(&format!("{command} --no-remedies"));
                 let (id, finding) = assert_cured(&report, fix, &before, &after);
                 let review = &finding["review"];
-                changed.assert_update_ends(review["service"].as_str().expect("a service"), command);
+                let service = review["service"].as_str().expect("a service");
+                // A service that has no node cannot be updated, with or without a fix.
+                assert!(
+                    !changed.has_stuck_update(service, command)
+                        || self.has_stuck_update(service, command),
+                    "the fix blocks updates of {service}:\n{report}"
+                );
 
                 let stack_line = review["change"]["stack_line"].as_str().expect("a line");
                 next.get_or_insert((changed, format!("{id}: {stack_line}")));
@@ -142,13 +148,10 @@ impl Owner {
         }
     }
 
-    fn assert_update_ends(&self, service: &str, command: &str) {
+    fn has_stuck_update(&self, service: &str, command: &str) -> bool {
         let nodes = command.find(" --nodes").map_or("", |at| &command[at..]);
-        let (report, findings) = self.ask(&format!("run --set update={service}{nodes}"));
-        assert!(
-            !findings.contains_key(&format!("run/update-stuck/{service}")),
-            "{report}"
-        );
+        let (_, findings) = self.ask(&format!("run --set update={service}{nodes}"));
+        findings.contains_key(&format!("run/update-stuck/{service}"))
     }
 }
 

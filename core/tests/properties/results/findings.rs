@@ -144,9 +144,16 @@ fn search_agrees_with_run(text: &str, operation: Operation) -> bool {
     let played = found([&run(&session.saved().edited(|it| it.until = None)).verdict]);
     assert_eq!(found([&session.verdict()]), played);
 
-    // A search also reports this mistake, which the specs alone show and no run does.
+    // A search also reports two mistakes that the specs alone show: a local volume, which no run
+    // does, and settings that block an update, which only a run with that update does.
     let mut of_runs = found([&searched.verdict]);
-    of_runs.retain(|(kind, _), _| *kind != FindingKind::LocalVolume);
+    of_runs.retain(|key, _| match key.0 {
+        FindingKind::LocalVolume => false,
+        FindingKind::UpdateStuck => {
+            played.contains_key(key) || !text.contains("--update-order start-first")
+        }
+        _ => true,
+    });
 
     let has_played = searched.coverage.depth > 0;
     if has_played {
