@@ -34,6 +34,18 @@ export interface Parts {
   questionAfter: (name: string) => string | undefined;
 }
 
+/** The files that undo and redo lead to, the next one last. */
+interface Revisions {
+  undo: string[];
+  redo: string[];
+}
+
+/** Checks a value from the browser's store, which can hold anything. */
+function areRevisions(value: unknown): value is Revisions {
+  const { undo, redo } = (value ?? {}) as Partial<Revisions>;
+  return [undo, redo].every((files) => Array.isArray(files) && files.every((file) => typeof file === "string"));
+}
+
 export class Experiment {
   view = $state.raw<ExperimentView>({ question: null, hides_outcomes: false, variants: [] });
   /** What the author has written: the question, the measure, the notes and the conclusion. */
@@ -96,8 +108,7 @@ export class Experiment {
     return { ...future, end, complete: future.complete && knowsStops };
   });
 
-  /** The files that undo and redo lead to. */
-  #files = $state({ undo: [] as string[], redo: [] as string[] });
+  #files = $state<Revisions>({ undo: [], redo: [] });
   /** The file from which the columns were opened. */
   #openedYaml = "";
   /** The sessions of the variants that have no column. */
@@ -151,6 +162,15 @@ export class Experiment {
 
   get redoCount() {
     return this.#files.redo.length;
+  }
+
+  /** What a work stores, so that undo and redo go on after a reload. */
+  get session(): Revisions {
+    return $state.snapshot(this.#files);
+  }
+
+  resume(session: unknown) {
+    if (areRevisions(session)) this.#files = structuredClone(session);
   }
 
   /** When the question is asked: the scene is set, and nothing is given away. */

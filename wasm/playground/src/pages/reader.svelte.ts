@@ -75,6 +75,8 @@ export class Reader {
   /** The scenario that the page is read on. */
   readonly yaml: string;
   readonly isTour: boolean;
+  /** Is awaited before a rewind removes lines that the reader has typed, which no block can bring back. */
+  onlosinglines: (() => Promise<void>) | undefined;
 
   /** All runs, since undo and redo can bring one back. */
   #runs = $state.raw<Run[]>([]);
@@ -228,6 +230,9 @@ export class Reader {
 
       const runs = this.#runs.filter((run) => run.start < start);
       const at = log[start]?.at ?? 0;
+
+      const isOwn = (place: number) => !this.#runs.some((run) => run.start <= place && place < run.end);
+      if ([...player.terminal.places].some((place) => place >= start && isOwn(place))) await this.onlosinglines?.();
 
       player.clock.pause();
       await player.load(this.yaml, at);

@@ -132,6 +132,10 @@ export class Opened {
     const reader = await openPage(this.#player, reading, at);
     if (!reader) return false;
 
+    reader.onlosinglines = async () => {
+      await this.save();
+      this.#workId = null;
+    };
     this.#reader = reader;
     this.stack = null;
     return true;
@@ -165,8 +169,11 @@ export class Opened {
     if (session && (await (await import("./session")).resume(this.#player, session, at ?? 0))) return true;
 
     const isOpen = await this.#player.open(yaml, at);
-    if (isOpen && at === undefined) this.#player.begin();
-    return isOpen;
+    if (!isOpen) return false;
+
+    this.#player.experiment?.resume(session);
+    if (at === undefined) this.#player.begin();
+    return true;
   }
 
   /** Closes the page or the stack files that stand beside the cluster. */
@@ -429,11 +436,11 @@ export class Opened {
     // Writing a scenario needs the second half of the core.
     const [{ keep }] = await Promise.all([import("./keep"), settled]);
     const { yaml, experiment, terminal } = this.#player;
-    const hasSession = !experiment && !this.reader && terminal.log.length > 0;
+    const hasTyped = !this.reader && terminal.log.length > 0;
     const work: Work = {
       id,
       title: this.#givenTitle || t.untitled,
-      session: hasSession ? { yaml, log: terminal.log } : undefined,
+      session: experiment?.session ?? (hasTyped ? { yaml, log: terminal.log } : undefined),
       at: this.#player.now,
       page: this.reader?.reading,
       stack: this.stack?.files,

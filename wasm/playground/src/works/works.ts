@@ -19,7 +19,7 @@ export interface Work extends Shared {
   title: string;
   /** What the user has called it, in place of its title. */
   name?: string | undefined;
-  /** How `yaml` came about: a `Session`. No link has it, since it holds what was undone. */
+  /** How `yaml` came about: a `Session`, or the revisions of an experiment. No link has it, since it holds what was undone. */
   session?: unknown;
   /** Whether it is a question that the user has gone back from. A new visit does not begin with it. */
   isAbandoned?: boolean;

@@ -96,6 +96,22 @@ test("the blocks of a page are done as long as their lines are in effect", async
   await expect(done).toHaveCount(3);
 });
 
+test("Back to here leaves the reader's own lines in a work of their own", async ({ page }) => {
+  await open(page);
+  await drop(page, { "day.md": "# A day\n\n```sh\ndocker service create -d --name a nginx\n```\n" });
+  await page.getByRole("group", { name: "Block 1" }).locator(".go").click();
+  await idle(page);
+  await type(page, "docker service create -d --name mine nginx");
+
+  await button(page, "Back to here").click();
+  await idle(page);
+  await expect(button(page, "Run again")).toHaveCount(0);
+  await saved(page);
+
+  const hasOwnLine = (await storedWorks(page)).map(({ yaml }) => yaml.includes("--name mine"));
+  expect(hasOwnLine).toEqual([false, true]);
+});
+
 async function askWhatIf(page: Page, offer: string) {
   await open(page, "#playground@10");
   await pause(page);
@@ -121,6 +137,25 @@ test("an event is added at the time in its form, and keeps the later ones", asyn
   await expect(page.locator(".script ol")).toContainText(/24.*drain swarm-manager.*44.*drain swarm-worker2/s);
   await saved(page);
   expect((await storedWorks(page))[0]?.yaml).toMatch(/at: 24\.\d+s\s+.*swarm-manager[^]*at: 44\.\d+s\s+.*worker2/);
+});
+
+test("the changes of an experiment are undone and redone after a reload", async ({ page }) => {
+  await askWhatIf(page, "swarm-worker1 fails: now");
+  await addEvent(page, "44", "swarm-worker2");
+  await addEvent(page, "24", "swarm-manager");
+  await header(page, "Undo").click();
+  await idle(page);
+  await saved(page);
+  await page.reload();
+  await counted(page);
+
+  const script = page.locator(".script ol");
+  await header(page, "Undo").click();
+  await expect(script).not.toContainText("drain");
+  await header(page, "Redo").click();
+  await expect(script).toContainText("drain swarm-worker2");
+  await header(page, "Redo").click();
+  await expect(script).toContainText("drain swarm-manager");
 });
 
 test("the form for the question keeps its texts, and the question opens on the running swarm", async ({ page }) => {
