@@ -92,14 +92,16 @@ pub fn build_small(package: &wasm::Package) -> anyhow::Result<u64> {
 }
 
 /// Lints the page, and tests it in a browser. The page has to be built. `variables` give the laws
-/// their seed.
+/// their seed, and the browser tests the program.
 pub fn check(variables: &[(&str, &str)]) -> anyhow::Result<String> {
     npm(&["run", "lint"])?;
     npm(&["run", "check"])?;
     npm_with(&["run", "unit"], variables)?;
 
     let browser = system::install_chromium()?;
-    let printed = npm_with(&["run", "e2e"], &[("CHROMIUM", &browser.to_string_lossy())])?;
+    let browser = browser.to_string_lossy();
+    let variables = [variables, &[("CHROMIUM", &browser)]].concat();
+    let printed = npm_with(&["run", "e2e"], &variables)?;
     let summary = printed.lines().rfind(|line| line.contains(" passed"));
     let count = summary.and_then(|line| line.split(" passed").next()?.rsplit(' ').next());
     Ok(format!("{} tests", count.unwrap_or_default()))

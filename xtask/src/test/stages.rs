@@ -114,7 +114,7 @@ pub(super) const STAGES: &[Stage] = &[
         name: "playground",
         about: "the page passes its lints, and works in a browser",
         after: &["page"],
-        ignores: &[PYTHON, PROGRAM, CORE_TESTS],
+        ignores: &[PYTHON, PROGRAM_TESTS, CORE_TESTS],
         run: check_playground,
     },
     Stage {
@@ -345,7 +345,12 @@ fn build_page(shared: &Shared) -> anyhow::Result<String> {
 
 fn check_playground(shared: &Shared) -> anyhow::Result<String> {
     shared.page_bytes()?;
-    playground::check(&[(SEED_VARIABLE, &shared.seed)])
+    // Some browser tests compare the page with the program.
+    let program = shared.build.program("swarmlab")?;
+    playground::check(&[
+        (SEED_VARIABLE, &shared.seed),
+        ("SWARMLAB", &program.to_string_lossy()),
+    ])
 }
 
 fn check_generated(shared: &Shared) -> anyhow::Result<String> {

@@ -2,6 +2,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
 import { line, open, pause, seek, state, type, violations, watch } from "./page";
+import { askProgram } from "./program";
 
 watch(test);
 
@@ -119,6 +120,8 @@ test("Solved follows the lines that are in effect, and the hand-in has them all"
   const handIn = readFileSync(await (await file).path(), "utf8");
   expect(handIn).toContain("run: docker service create --name web --replicas 2 nginx");
   expect(handIn).not.toContain("web=4");
+  const [marks] = askProgram<{ goals: { state: string }[] }[]>("mark hand-in.yaml", { "hand-in.yaml": handIn });
+  expect(marks?.goals.map(({ state }) => state)).toEqual(Array(4).fill("reached"));
 
   await type(page, "lessons");
   await expect(page.getByRole("dialog")).toContainText("The first service");

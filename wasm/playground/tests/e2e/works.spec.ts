@@ -1,9 +1,11 @@
 /** A work is all of its files and nothing else, and files come in as the program reads them. */
 import { expect, test, type Page } from "@playwright/test";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import type { ServiceTable } from "../../src/core";
 import { pack } from "../../src/works/share";
 import { drop, dropFolder, paste } from "./bring";
 import { choose, copiedLink, idle, open, saved, settled, storedWorks, type, violations, watch } from "./page";
+import { askProgram } from "./program";
 
 watch(test);
 test.use({ permissions: ["clipboard-read", "clipboard-write"] });
@@ -49,6 +51,29 @@ test("an override, the owner's facts and the name of the file count", async ({ p
       .getByRole("cell")
       .first(),
   ).toHaveText("3");
+});
+
+test("the table of dropped files is that of check", async ({ page }) => {
+  const database = "  db:\n    image: redis\n    volumes: [data:/data]\nvolumes: {data: {}}\n";
+  const files = {
+    "shop.yml": stackOf("web", "    ports: ['80:80']\n") + database,
+    "shop.prod.yml": "services:\n  web:\n    deploy:\n      replicas: ${COUNT}\n",
+    ".swarmlab.yaml": "environment: {COUNT: 2}\n",
+  };
+  const report = askProgram<{ table: ServiceTable }>("check shop=shop.yml,shop.prod.yml --no-remedies", files);
+  const expected = report.table.rows.flatMap(({ service, tasks, cells, data_message }) => [
+    service,
+    String(tasks),
+    ...cells.map(({ message }) => message.text),
+    data_message.text,
+  ]);
+
+  await open(page);
+  await drop(page, files);
+  await breakIt(page);
+
+  expect(report.table.rows).toHaveLength(2);
+  await expect(table(page).locator("tbody tr > *")).toHaveText(expected);
 });
 
 test("a folder opens with the stacks that it has", async ({ page }, info) => {
