@@ -1,6 +1,6 @@
 /**
  * The law of keeping: after any sequence of typing, looking, seeking, undoing, reloading and a second tab, the stored
- * works have the lines and files that the user has not removed, and the page shows what the core makes of them.
+ * works have the lines and files that the user has not removed, and the page shows what the program makes of them.
  *
  * `PROPTEST_RNG_SEED` chooses other sequences, and `SEQUENCES` their number.
  */
@@ -9,6 +9,7 @@ import { dice } from "../dice";
 import { drop } from "./bring";
 import { viewAt } from "./core";
 import { idle, open, pause, saved, seek, settled, state, storedWorks, type, watch } from "./page";
+import { askProgram } from "./program";
 
 watch(test);
 
@@ -71,9 +72,16 @@ function redone({ items, undo, redo }: Model): Model {
 }
 
 async function expectAgreement({ page, model }: Tab, yaml: string) {
+  // A run that ends within a second counts the requests of that part, which changes its fingerprint.
+  await seek(page, Math.ceil(Number(await state(page).getAttribute("data-at")) / 1e9));
   const at = Number(await state(page).getAttribute("data-at"));
   const names = viewAt(yaml, at).view.services.map(({ name }) => name);
   await expect(page.locator(".services strong")).toHaveText(names);
+
+  // `--until` ends the run, which would judge the expectation for its end. The page's run goes on.
+  const files = { "work.yaml": yaml.replace(/^( *)- at: end\n(\1 .*\n)*/m, "") };
+  const { fingerprint } = askProgram<{ fingerprint: string }>(`run work.yaml --until ${at}ns`, files);
+  await expect(state(page), `${yaml}at ${at}ns`).toHaveAttribute("data-fingerprint", fingerprint);
 
   const canUndo = page.getByRole("banner").getByRole("button", { name: "Undo", disabled: false });
   await expect(canUndo).toHaveCount(model.undo.length > 0 ? 1 : 0);
