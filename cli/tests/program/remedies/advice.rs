@@ -363,6 +363,17 @@ proptest! {
     }
 }
 
+#[test]
+fn a_pin_has_its_cost_also_for_a_service_that_is_never_restarted() {
+    let service =
+        "a: {image: redis, volumes: ['data:/data'], deploy: {restart_policy: {condition: none}}}";
+
+    let (report, _) = Owner::of(service).ask("plan");
+
+    let cost = "Cost: a does not run while its node is drained or down";
+    assert!(one_line(&report).contains(cost), "{report}");
+}
+
 /// Returns a scenario `c.yaml` that deploys a service and then runs a command.
 fn deploying(service: &str, later: &str) -> Project {
     let stack = serde_yaml::to_string(&Owner::of(&format!("a: {service}")).stack).expect("YAML");

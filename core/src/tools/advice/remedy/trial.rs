@@ -256,8 +256,11 @@ impl TrialCluster<'_> {
         let command_costs = self.try_command(change)?;
 
         let mut costs = Vec::new();
-        if with_change.waiting_count > without_change.waiting_count {
-            costs.push(drain_cost(change, service, with_change.waiting_count));
+        // A pinned service is down during a drain even if its restart policy creates no task to wait.
+        let is_pin = matches!(change, RemedyChange::Pin { .. });
+        let waiting_count = with_change.waiting_count.max(is_pin.into());
+        if waiting_count > without_change.waiting_count {
+            costs.push(drain_cost(change, service, waiting_count));
         }
         if adds_nodes {
             // A generated cluster has nodes to spare, so the change may well need fewer.
