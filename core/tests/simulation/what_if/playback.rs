@@ -138,7 +138,7 @@ fn a_headline_answers_what_was_asked_and_no_cure_has_the_mark_of_its_harm() {
           ✓ 2 replicas: web stays up
         what-if-a-worker-dies-during-the-update
           ✗ stop-first: shop is down for about 16s in 6 of 10 runs
-          ! start-first: shop stays up
+          ! start-first: shop stays up. The update of shop is stuck in 2 of 10 runs
         what-if-a-zone-is-lost
           ✗ 1 manager: web ends with 4/6 replicas
           ✓ 3 managers: web ends with 6/6 replicas

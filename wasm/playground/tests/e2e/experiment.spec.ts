@@ -313,7 +313,7 @@ test("an answer judges whole runs, the rows tell the played one, and the lanes s
   await counted(page);
   await expect(answers(page)).toHaveText([
     /^\s*✗\s+shop is down for about 16s in \d+ of 100 runs\.\s*$/,
-    /^\s*!\s+shop stays up\.\s*$/,
+    /^\s*!\s+shop stays up\. The update of shop is stuck in \d+ of 100 runs\.\s*$/,
   ]);
   await expect(page.locator(".spread [aria-pressed=true]")).toContainText(["down", "requests fail"]);
 

@@ -72,21 +72,25 @@ pub(super) fn headlines(
         };
 
         let is_bad = troubles[index].is_bad;
+        let price = drawback(answer, lead).filter(|_| !is_bad);
         // A harm that passes, such as a rollback, may be what prevents a serious one.
         let is_lesser_evil = !has_serious_harm(answer) && answers.iter().any(has_serious_harm);
         let is_worst = !is_lesser_evil && troubles.iter().all(|other| *other <= troubles[index]);
         let has_better = troubles.iter().any(|other| *other < troubles[index]);
         let rating = if is_bad && is_worst && (has_better || lead.harm.is_some()) {
             Rating::Bad
-        } else if is_bad || !is_sure[index] || has_drawback(answer, lead) {
+        } else if is_bad || !is_sure[index] || price.is_some() {
             Rating::Warning
         } else {
             Rating::Good
         };
 
-        // Words that are all good would leave the warning without a reason.
+        // Words that are all good would leave the warning without a reason. If other runs break the
+        // lead itself, its count of runs says so.
         let mut words = clause(answer, lead);
-        if !is_bad && let Some(price) = serious_harm(answer) {
+        if let Some(price) = price
+            && (price.runs.contains(&answer.shown) || price.keys.is_disjoint(&lead.keys))
+        {
             words = sentences(words, clause(answer, price));
         }
         headlines.push(AnswerHeadline {
@@ -130,27 +134,31 @@ fn has_serious_harm(answer: &VariantAnswer<'_, '_>) -> bool {
     serious_harm(answer).is_some()
 }
 
-/// Whether a good `lead` has a price that was asked about too, or other runs break it or end with
-/// a harm that lasts.
-fn has_drawback(answer: &VariantAnswer<'_, '_>, lead: &Statement<'_>) -> bool {
-    let mut statements = answer.sample.statements.iter();
-    has_serious_harm(answer)
-        || statements.any(|it| {
+/// Returns what speaks against a good `lead`: a price that was asked about too, or else other runs
+/// that break it or end with a harm that lasts.
+fn drawback<'s, 'f>(
+    answer: &VariantAnswer<'s, 'f>,
+    lead: &Statement<'f>,
+) -> Option<&'s Statement<'f>> {
+    serious_harm(answer).or_else(|| {
+        answer.sample.statements.iter().find(|it| {
             it.harm
                 .is_some_and(|harm| harm.is_lasting || !it.keys.is_disjoint(&lead.keys))
         })
+    })
 }
 
-/// Words a statement with the numbers of the shown run. It counts the runs of all starts, and so
-/// needs no condition.
+/// Words a statement with the numbers of the shown run, if it is true of that. It counts the runs
+/// of all starts, and so needs no condition.
 fn clause(answer: &VariantAnswer<'_, '_>, statement: &Statement<'_>) -> Message {
     let sample = answer.sample;
     let is_stated = |key: FactKey<'_>| statement.keys.iter().any(|it| *it == key);
     let shown_facts = sample.runs[answer.shown].facts.iter();
     let facts: Vec<&OutcomeFact> = shown_facts.filter(|it| is_stated(it.key())).collect();
 
+    let is_of_shown = statement.runs.contains(&answer.shown);
     let rough = match facts[..] {
-        [fact] if statement.fact().is_some() => sentence::roughly(fact),
+        [fact] if is_of_shown && statement.fact().is_some() => sentence::roughly(fact),
         _ => None,
     };
     let sentence = rough.unwrap_or_else(|| statement.sentence.rounded());
