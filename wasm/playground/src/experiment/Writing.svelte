@@ -1,4 +1,6 @@
 <script lang="ts" module>
+  import { guard } from "../works/storage";
+
   interface NoteFields {
     seconds: number;
     variant: number | null;
@@ -16,7 +18,13 @@
   }
 
   /** What was entered and not applied, with the fields that it began with. It is there when the form opens again. */
-  const unapplied = new WeakMap<Experiment, { initial: string; fields: Fields }>();
+  let unapplied: { owner: Experiment; initial: string; fields: Fields } | undefined;
+
+  guard(() => {
+    if (!unapplied) return false;
+    const { owner, initial, fields } = unapplied;
+    return owner.lead.experiment === owner && JSON.stringify(fields) !== initial;
+  });
 </script>
 
 <script lang="ts">
@@ -51,7 +59,7 @@
   } satisfies Fields);
 
   const owner = untrack(() => experiment);
-  const left = unapplied.get(owner);
+  const left = unapplied?.owner === owner ? unapplied : undefined;
   const start = left?.initial === initial ? left.fields : (JSON.parse(initial) as Fields);
 
   let title = $state(start.title);
@@ -64,9 +72,11 @@
   let isApplied = false;
   // Escape closes the form, also by mistake.
   $effect(() => {
-    unapplied.set(owner, { initial, fields: { title, question, measure, conclusion, notes: $state.snapshot(notes) } });
+    unapplied = { owner, initial, fields: { title, question, measure, conclusion, notes: $state.snapshot(notes) } };
   });
-  onDestroy(() => isApplied && unapplied.delete(owner));
+  onDestroy(() => {
+    if (isApplied) unapplied = undefined;
+  });
 
   function onapplied() {
     isApplied = true;

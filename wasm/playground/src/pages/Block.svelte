@@ -2,6 +2,7 @@
   /** Commands or a file: where it runs, the values of its placeholders, and what it has printed. */
   import type { PageBlock } from "../core";
   import type { Named } from "../works/files";
+  import { guard } from "../works/storage";
   import { texts as common } from "../works/texts";
   import Output from "./Output.svelte";
   import Picker from "./Picker.svelte";
@@ -24,6 +25,9 @@
   let name = $derived(block.file);
   let content = $derived(block.extended_file ?? block.text);
   let edited = $state<string | null>(null);
+  /** The edit that has last been run, and so is in the stored work. */
+  let lastRunEdit: string | null = null;
+  $effect(() => guard(() => ![null, content, lastRunEdit].includes(edited)));
   /** The values of this run. IDs change, so each run asks again. */
   let values: Record<string, string> = {};
   let stop = $state.raw<Stop>();
@@ -53,6 +57,7 @@
     stop = undefined;
     values = {};
     tried = [];
+    lastRunEdit = edited;
 
     if (name !== null) return runLines([], { name, text: edited ?? content });
     if (edited === null) return proceed(block.values);

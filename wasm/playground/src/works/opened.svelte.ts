@@ -135,6 +135,7 @@ export class Opened {
     reader.onlosinglines = async () => {
       await this.save();
       this.#workId = null;
+      (await import("./keep")).announceKeptLines();
     };
     this.#reader = reader;
     this.stack = null;
@@ -207,7 +208,8 @@ export class Opened {
     addEventListener("beforeunload", (event) => {
       // A lesson is saved as the page is left, but a local file has no time then to check its new lines.
       const isSavedOnLeaving = this.course?.current && !isLocalFile;
-      const isAtRisk = this.#saving || (this.#isUnsaved && !isSavedOnLeaving);
+      const isChanging = this.isReady && this.#player.clock.typing > 0;
+      const isAtRisk = isChanging || this.#saving || (this.#isUnsaved && !isSavedOnLeaving);
       if (isAtRisk && !isEmbedded) event.preventDefault();
     });
   }

@@ -106,10 +106,27 @@ test("Back to here leaves the reader's own lines in a work of their own", async 
   await button(page, "Back to here").click();
   await idle(page);
   await expect(button(page, "Run again")).toHaveCount(0);
+  await expect(page.locator(".alerts")).toContainText("under Your works");
   await saved(page);
 
   const hasOwnLine = (await storedWorks(page)).map(({ yaml }) => yaml.includes("--name mine"));
   expect(hasOwnLine).toEqual([false, true]);
+});
+
+const asksBeforeLeaving = (page: Page) =>
+  page.evaluate(() => !dispatchEvent(new Event("beforeunload", { cancelable: true })));
+
+test("the browser asks before it drops a block that is edited and has not run", async ({ page }) => {
+  await open(page);
+  await drop(page, { "day.md": "# A day\n\n```sh\ndocker node ls\n```\n" });
+  await button(page, "Edit").click();
+  await saved(page);
+
+  await page.getByRole("textbox", { name: "Edit" }).fill("docker service ls");
+  expect(await asksBeforeLeaving(page)).toBe(true);
+
+  await page.getByRole("group", { name: "Block 1" }).locator(".go").click();
+  await saved(page);
 });
 
 async function askWhatIf(page: Page, offer: string) {
@@ -158,6 +175,19 @@ test("the changes of an experiment are undone and redone after a reload", async 
   await expect(script).toContainText("drain swarm-manager");
 });
 
+test("the browser asks before it drops an event that is still being added", async ({ page }) => {
+  await askWhatIf(page, "swarm-worker1 fails: now");
+  await button(page, "+ Event").click();
+  await saved(page);
+
+  const asks = await page.locator("dialog[open] .primary").evaluate((submit: HTMLElement) => {
+    submit.click();
+    return !dispatchEvent(new Event("beforeunload", { cancelable: true }));
+  });
+
+  expect(asks).toBe(true);
+});
+
 test("the form for the question keeps its texts, and the question opens on the running swarm", async ({ page }) => {
   await askWhatIf(page, "swarm-worker1 fails: now");
   const openForm = async () => {
@@ -167,6 +197,7 @@ test("the form for the question keeps its texts, and the question opens on the r
   await openForm();
   await page.getByLabel("Title").fill("Mine");
   await page.keyboard.press("Escape");
+  expect(await asksBeforeLeaving(page)).toBe(true);
   await openForm();
   await expect(page.getByLabel("Title")).toHaveValue("Mine");
   await page.getByRole("dialog").locator(".primary").click();
