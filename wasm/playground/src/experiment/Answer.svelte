@@ -27,7 +27,7 @@
 {/snippet}
 
 <div class="plate {TONES[mark ?? ''] ?? ''}">
-  <div class="names">
+  <div class="names" class:with-chips={mark}>
     <Head {experiment} {column} {leave} />
     {#if mark}
       <Spread {experiment} {column} />
@@ -81,6 +81,13 @@
     justify-content: space-between;
     gap: 0.3rem;
     height: 1.75rem;
+  }
+  /* Chips that do not fit beside the name go below it, so that neither loses its words. */
+  .with-chips {
+    flex-wrap: wrap;
+    row-gap: 0;
+    height: auto;
+    min-height: 1.75rem;
   }
   .names .answer {
     flex-shrink: 100;

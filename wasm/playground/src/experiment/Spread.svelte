@@ -29,7 +29,6 @@
 
 {#if outcomes.length > 1}
   <div class="spread">
-    <span class="muted">{texts.runs}</span>
     {#each outcomes as outcome, index (index)}
       {@const isPlayed = playback?.runs[column.index]?.outcome === index}
       {@const seed = isPlayed ? (playback?.seed ?? null) : experiment.outcomes.seedOf(column.index, index)}
@@ -45,20 +44,22 @@
 
 <style>
   .spread {
-    flex-shrink: 3;
     display: flex;
     align-items: center;
     gap: 4px;
+    flex-wrap: wrap;
     min-width: 0;
-    overflow: auto hidden;
-    scrollbar-width: none;
+    /* Further rows scroll, so that the pictures keep their room. */
+    max-height: 4em;
+    overflow-y: auto;
+    scrollbar-width: thin;
     font-size: max(12px, 0.9rem);
     white-space: nowrap;
   }
   button {
     display: flex;
     gap: 0.3em;
-    min-width: 4em;
+    max-width: 100%;
     padding: 0 0.55em;
     border: 1px solid color-mix(in srgb, var(--ink) 20%, transparent);
     border-radius: 1em;

@@ -113,8 +113,9 @@ export function waitStamp(player: Player, node: NodeView): Stamp | undefined {
       : player.timers.find((running) => running.node === node.id);
   if (timer) {
     const isBoot = timer.message.code === "narration.awaits_boot";
-    const label = isBoot ? t.booting : t.narrator.heartbeat;
-    const stamp = countdown(player.stop?.at_ns ?? 0, timer.until_ns, (rest) => `${label} ${rest}`);
+    // The state of a node that boots says "starting" already.
+    const words = (rest: string) => (isBoot ? rest : `${t.narrator.heartbeat} ${rest}`);
+    const stamp = countdown(player.stop?.at_ns ?? 0, timer.until_ns, words);
     // Below "no power", a bare number would read as the length of the outage.
     return isBoot ? stamp : { ...stamp, brief: texts.timeoutIn(stamp.brief) };
   }
