@@ -18,6 +18,7 @@ import {
   showSheet,
   smallTexts,
   state,
+  storedWorks,
   type,
   violations,
   watch,
@@ -384,7 +385,7 @@ test("an event is added to every variant, and ends the expectations of the examp
   await submit(page);
   await expect(page.getByRole("article", { name: /^worker1.*drain/ })).toHaveCount(2);
 
-  const kept = () => page.evaluate(() => localStorage.getItem("swarmlab.works") ?? "");
+  const kept = async () => (await storedWorks(page))[0]?.yaml ?? "";
   await expect.poll(kept).toContain("drain worker1");
   expect(await kept()).not.toContain("expect:");
 });
@@ -403,7 +404,7 @@ test("a user's file with the title of an example keeps its expectations", async 
   await page.getByRole("combobox", { name: "Node" }).selectOption("worker1");
   await submit(page);
 
-  const kept = () => page.evaluate(() => localStorage.getItem("swarmlab.works") ?? "");
+  const kept = async () => (await storedWorks(page))[0]?.yaml ?? "";
   await expect.poll(kept).toContain("drain worker1");
   expect(await kept()).toContain("I wrote this.");
 });
