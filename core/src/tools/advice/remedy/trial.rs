@@ -257,8 +257,10 @@ impl TrialCluster<'_> {
 
         let mut costs = Vec::new();
         // A pinned service is down during a drain even if its restart policy creates no task to wait.
-        let is_pin = matches!(change, RemedyChange::Pin { .. });
-        let waiting_count = with_change.waiting_count.max(is_pin.into());
+        let waiting_count = match change {
+            RemedyChange::Pin { .. } => with_change.waiting_count.max(1),
+            _ => with_change.waiting_count,
+        };
         if waiting_count > without_change.waiting_count {
             costs.push(drain_cost(change, service, waiting_count));
         }

@@ -72,7 +72,7 @@ pub(super) fn headlines(
         };
 
         let is_bad = troubles[index].is_bad;
-        let price = drawback(answer, lead).filter(|_| !is_bad);
+        let price = if is_bad { None } else { drawback(answer, lead) };
         // A harm that passes, such as a rollback, may be what prevents a serious one.
         let is_lesser_evil = !has_serious_harm(answer) && answers.iter().any(has_serious_harm);
         let is_worst = !is_lesser_evil && troubles.iter().all(|other| *other <= troubles[index]);
