@@ -27,7 +27,8 @@
   let edited = $state<string | null>(null);
   /** The edit that has last been run, and so is in the stored work. */
   let lastRunEdit: string | null = null;
-  $effect(() => guard(() => ![null, content, lastRunEdit].includes(edited)));
+  const hasUnsavedEdit = () => edited !== null && edited !== content && edited !== lastRunEdit;
+  $effect(() => guard(hasUnsavedEdit));
   /** The values of this run. IDs change, so each run asks again. */
   let values: Record<string, string> = {};
   let stop = $state.raw<Stop>();

@@ -16,6 +16,7 @@ import {
   sheet,
   showSheet,
   state,
+  storedWorks,
   type,
   violations,
   watch,
@@ -31,7 +32,7 @@ const button = (page: Page, name: string) => page.getByRole("button", { name, ex
 const columns = (page: Page) => page.locator(".column");
 const outcomes = (page: Page) => page.getByRole("table", { name: "Outcomes" });
 const answers = (page: Page) => page.locator("strong.answer");
-const kept = (page: Page) => page.evaluate(() => localStorage.getItem("swarmlab.works") ?? "");
+const kept = async (page: Page) => (await storedWorks(page))[0]?.yaml ?? "";
 
 async function answered(page: Page, count: number) {
   await idle(page);
