@@ -20,7 +20,7 @@
   }
   let { player, reader, isFlat, onlessons, onquestion }: Props = $props();
 
-  let isUntouched = $derived(player.terminal.log.length === 0);
+  let isUntouched = $derived(player.terminal.enteredCount === 0);
 
   /** Whether the run has more to show before the next block of a page, or before an offer. */
   let hasMore = $derived.by(() => {

@@ -14,7 +14,7 @@
   let { player, reader, hasMore }: { player: Player; reader: Reader | null; hasMore: boolean } = $props();
 
   let tour = $derived(reader?.isTour ? reader : null);
-  let isUntouched = $derived(player.terminal.log.length === 0);
+  let isUntouched = $derived(player.terminal.enteredCount === 0);
 
   /** The last stop. On a page, one that an earlier block has caused would be taken for the effect of this one. */
   let stop = $derived.by(() => {
@@ -52,7 +52,7 @@
     return player.halts.some((halt) => halt.at_ns < at_ns && halt.rule?.id === rule.id) ? undefined : rule;
   });
 
-  let lastAnswer = $derived(tour?.answers[tour.runs.at(-1)?.start ?? -1]);
+  let lastAnswer = $derived(player.terminal.answers[tour?.runs.at(-1)?.start ?? -1]);
 </script>
 
 <div class="happened" class:small={lead.length > 0 || note !== undefined || Boolean(rule)} aria-live="polite">

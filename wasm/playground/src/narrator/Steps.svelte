@@ -64,8 +64,8 @@
   }
 
   const playOn: Step = { label: t.narrator.next, act: () => player.clock.goOn() };
-  /** Whether the pointer has come for "Go on", and is still there. */
-  let isAimedAt = $state(false);
+  /** The step that the pointer has come for, while it is still on the button. */
+  let aimedAt = $state.raw<Step | null>(null);
 
   let nextStep = $derived.by((): Step => {
     if (frame.cue) return frame.cue.step;
@@ -104,10 +104,15 @@
     return again;
   });
 
-  /** An offer changes the swarm, so it never takes the place of "Go on" under the pointer. */
-  let step = $derived(isAimedAt && nextStep.isOffer && nextStep.line ? playOn : nextStep);
+  /** An offer changes the swarm, so it never takes the place of another step under the pointer. */
+  let step = $derived(
+    aimedAt && nextStep.isOffer && nextStep.line && nextStep.line !== aimedAt.line ? playOn : nextStep,
+  );
 
-  const aim = () => (isAimedAt = step === playOn);
+  const aim = () => (aimedAt = step);
+  function lookAway(isAway: boolean) {
+    if (isAway) aimedAt = null;
+  }
 
   async function act() {
     // The core may still be looking for the repair that has to come before the next block.
@@ -130,8 +135,8 @@
 
     const run = reader?.runs.at(-1);
     const began = run && player.terminal.log[run.start]?.at;
-    // Lines that were typed after a block would be lost with it.
-    const isLast = run?.end === player.terminal.log.length;
+    // Lines that were typed after a block would go with it.
+    const isLast = player.terminal.standing.at(-1)?.place === (run?.end ?? 0) - 1;
     if (run && isLast && began !== undefined && (player.clock.previousStop?.at_ns ?? -1) <= began)
       void reader?.rewind(run.block);
     else player.clock.goBack();
@@ -145,7 +150,7 @@
 </script>
 
 <!-- A finger leaves the button after each tap, and has moved on only when it touches something else. -->
-<svelte:window onpointerdown={({ target }) => (isAimedAt &&= target === button)} />
+<svelte:window onpointerdown={({ target }) => lookAway(target !== button)} />
 
 <div class="steps">
   {#if !isFigure}
@@ -174,7 +179,7 @@
     onclick={act}
     onpointerenter={aim}
     onpointerdown={aim}
-    onpointerleave={({ pointerType }) => (isAimedAt &&= pointerType === "touch")}
+    onpointerleave={({ pointerType }) => lookAway(pointerType !== "touch")}
     aria-keyshortcuts={step.isOffer ? undefined : "ArrowRight"}
   >
     {step.label}

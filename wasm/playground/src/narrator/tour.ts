@@ -13,9 +13,9 @@ export function paragraphsOf({ page, next, runs, player }: Reader): PageNode[] {
 
   // An answer need not be true of a swarm that the user has changed.
   const ownLineCount = runs.reduce((sum, { start, end }) => sum + end - start, 0);
-  return player.terminal.log.length > ownLineCount ? paragraphs.slice(-1) : paragraphs;
+  return player.terminal.enteredCount > ownLineCount ? paragraphs.slice(-1) : paragraphs;
 }
 
 /** Returns the marks that the picture points at. */
 export const marksOf = (reader: Reader) =>
-  reader.isTour && reader.next === 0 && reader.player.terminal.log.length === 0 ? MARKS[reader.paragraph] : undefined;
+  reader.isTour && reader.next === 0 && reader.player.terminal.enteredCount === 0 ? MARKS[reader.paragraph] : undefined;

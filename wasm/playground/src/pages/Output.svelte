@@ -28,7 +28,7 @@
   let typed = $derived(
     player.terminal.log
       .slice(run.start, run.end)
-      .map((entry, place) => ({ ...entry, answer: reader.answers[run.start + place] })),
+      .map((entry, place) => ({ ...entry, answer: player.terminal.answers[run.start + place] })),
   );
   /** The commands of the run, without the lines that go to the block's machine and back. */
   let commands = $derived(
@@ -41,7 +41,9 @@
 
   /** A line that has landed while a command ran can change how the command ends. The trace then has its output. */
   function revised({ from, to }: Answer): Partial<Answer> & { terminal?: number | null } {
-    const isOverlapped = player.terminal.log.slice(run.end).some(({ at }) => from <= at && at < to);
+    const isOverlapped = player.terminal.log.some(
+      ({ at }, place) => place >= run.end && player.terminal.places.has(place) && from <= at && at < to,
+    );
     if (!isOverlapped) return {};
 
     const entry = entries(player.lines).find(({ at }) => from <= at && at <= to);

@@ -70,8 +70,8 @@ export const unread = (source: Source): Reading => ({ source, scenario: null, lo
 const isString = (value: unknown) => typeof value === "string";
 
 export function isTyped(typed: Partial<Typed> | null): boolean {
-  const { at, to, line, text } = typed ?? {};
-  return Number.isFinite(at) && Number.isFinite(to) && isString(line) && isString(text ?? "");
+  const { at, to, line, text, returnsTo = 0 } = typed ?? {};
+  return [at, to].every(Number.isFinite) && [line, text ?? ""].every(isString) && Number.isInteger(returnsTo);
 }
 
 function isRun(run: Partial<Run> | null): boolean {

@@ -59,8 +59,6 @@ export const linesOf = (block: PageBlock, values = block.values) =>
 export class Reader {
   /** The panes that the user has asked for or put away. */
   panes = $state<Partial<Record<PagePane, boolean>>>({});
-  /** The answers to the commands of the page, by their places in the log. */
-  answers = $state<(Answer | undefined)[]>([]);
   isBusy = $state(false);
   /** The block that has stopped, whether a placeholder is open in it, and the first value that is offered for that. */
   asking = $state.raw<{ block: number; choice: string | undefined; isOpen: boolean } | null>(null);
@@ -75,8 +73,6 @@ export class Reader {
   /** The scenario that the page is read on. */
   readonly yaml: string;
   readonly isTour: boolean;
-  /** Is awaited before a rewind removes lines that the reader has typed, which no block can bring back. */
-  onlosinglines: (() => Promise<void>) | undefined;
 
   /** All runs, since undo and redo can bring one back. */
   #runs = $state.raw<Run[]>([]);
@@ -177,14 +173,6 @@ export class Reader {
     return isWritten;
   }
 
-  /** Types a line, and keeps its answer. */
-  async #enter(line: string, at: number): Promise<Answer> {
-    const { terminal } = this.player;
-    const { answer } = await terminal.enter(line, at);
-    this.answers[terminal.log.length - 1] = answer;
-    return answer;
-  }
-
   /** Keeps what a function types as a run of a block, unless it returns false. */
   async record(block: number, type: (keyboard: Keyboard) => Promise<boolean>) {
     if (this.isBusy) return;
@@ -199,7 +187,7 @@ export class Reader {
       earliest = now() + ns;
     };
     const notes: Keyboard["notes"] = { warnings: [], values: {} };
-    const enter = (typed: string) => this.#enter(typed, now());
+    const enter = async (typed: string) => (await player.terminal.enter(typed, now())).answer;
 
     this.isBusy = true;
     return player.inTurn(async () => {
@@ -220,35 +208,28 @@ export class Reader {
     });
   }
 
-  /** Takes back a block and all that came after it. */
+  /** Takes back a block and all that came after it. Undo brings that back. */
   rewind(block: number) {
     const { player } = this;
+    const { terminal } = player;
     return player.inTurn(async () => {
-      const { log } = player.terminal;
       const start = this.runs.find((run) => run.block === block)?.start;
       if (start === undefined) return;
 
-      const runs = this.#runs.filter((run) => run.start < start);
-      const at = log[start]?.at ?? 0;
+      await terminal.returnTo(start, terminal.log[start]?.at ?? 0);
+      if (!this.isTour) return;
 
-      const isOwn = (place: number) => !this.#runs.some((run) => run.start <= place && place < run.end);
-      if ([...player.terminal.places].some((place) => place >= start && isOwn(place))) await this.onlosinglines?.();
-
-      player.clock.pause();
-      await player.load(this.yaml, at);
-      await this.resume({ log: log.slice(0, start), runs }, at);
-      // The first minute returns to the question that the block has answered.
+      // The first minute returns to the question that the block has answered, and has no console to warn in.
       this.paragraph = Infinity;
-      player.changes += 1;
-      player.isPlaying = this.isTour;
+      terminal.dropped = [];
+      player.isPlaying = true;
     });
   }
 
   /** Types again what was typed, in a swarm that has just been opened. */
   async resume({ log, runs }: Omit<Reading, "source">, at: number) {
-    const answers = this.player.terminal.repeat(log);
     this.#runs = runs;
-    this.answers = await answers;
+    await this.player.terminal.repeat(log);
     this.player.clock.seek(at);
   }
 }

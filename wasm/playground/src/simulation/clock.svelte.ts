@@ -12,6 +12,8 @@ const SECOND = 1e9;
 const GO_ON_SECONDS = 4;
 /** Each stop that is passed on the way adds a second, up to so many. */
 const PASSING_SECONDS_MAX = 8;
+/** The way to a line that waits for its turn takes at most so many seconds on the screen. */
+const QUEUE_SECONDS = 1.5;
 
 /** At the usual speed, nothing that follows the clock moves a pixel in less time. Faster speeds shorten it. */
 const TICK_MS = 45;
@@ -64,6 +66,8 @@ export class Clock {
   #isFresh = false;
   /** Until when it plays faster than the user has chosen, and what that was. */
   #haste: { until: number; speed: number } | null = null;
+  /** The clock does not halt at the stops before this moment, since a typed line waits behind them. */
+  #passesUntil = 0;
 
   constructor(played: Played) {
     this.#played = played;
@@ -97,6 +101,7 @@ export class Clock {
   forgetQueue() {
     this.returnsAt = 0;
     this.queuedUntil = 0;
+    this.#passesUntil = 0;
   }
 
   /** Goes to a moment. */
@@ -124,6 +129,7 @@ export class Clock {
 
   /** Plays to the next stop. A clock that is on its way already skips the rest of the wait. */
   goOn() {
+    this.#passesUntil = 0;
     const at = this.nextStop?.at_ns;
     if (at === undefined) this.isPlaying = true;
     else if (this.isPlaying) {
@@ -159,6 +165,8 @@ export class Clock {
 
   /** Plays from a moment on. */
   playFrom(at: number) {
+    this.#slowDown();
+    this.#passesUntil = 0;
     this.#isFresh = at !== this.#played.stop?.at_ns;
     this.now = at;
     this.#played.refresh("flow");
@@ -174,11 +182,17 @@ export class Clock {
 
   /** Plays a period in at most so many seconds, and goes on as before. */
   hurry(from: number, until: number, seconds: number) {
-    this.#slowDown();
-    const { speed } = this;
     this.playFrom(from);
+    const { speed } = this;
     this.speed = Math.max(speed, speedFor(until - from, seconds));
     if (this.speed > speed) this.#haste = { until, speed };
+  }
+
+  /** Plays on to a line that waits for its turn. Of a wait that even the top speed cannot fit in, only the end is shown. */
+  playToLine(at: number) {
+    const earliest = at - QUEUE_SECONDS * Math.max(...SPEEDS) * SECOND;
+    this.hurry(Math.max(this.now, earliest), at, QUEUE_SECONDS);
+    this.#passesUntil = at;
   }
 
   #slowDown() {
@@ -189,7 +203,8 @@ export class Clock {
   /** Returns how far the clock gets on its way to a moment, and halts it at a stop. */
   #stopped(wanted: number, { complete }: Ahead): number {
     const { waits, passedWait } = this.#played;
-    const next = waits.find(({ at_ns }) => (this.#isFresh ? at_ns >= this.now : at_ns > this.now));
+    const isAhead = ({ at_ns }: Halt) => (this.#isFresh ? at_ns >= this.now : at_ns > this.now);
+    const next = waits.find((halt) => isAhead(halt) && halt.at_ns >= this.#passesUntil);
     const isLast = !next || next === waits.at(-1);
 
     // The clock must not pass a stop that is still being computed.
@@ -219,7 +234,8 @@ export class Clock {
 
   #advance(byNs: number) {
     const ahead = this.#played.future;
-    let now = this.now + byNs;
+    // What follows a haste is shown at the user's speed from its beginning.
+    let now = Math.min(this.now + byNs, Math.max(this.now, this.#haste?.until ?? Infinity));
     if (ahead && !preferences.playsThrough && !this.#played.isLesson) now = this.#stopped(now, ahead);
     else this.#isFresh = false;
 

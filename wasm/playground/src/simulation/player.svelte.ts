@@ -166,7 +166,12 @@ export class Player extends Run {
 
   /** How much can be undone and redone. */
   get history(): Pick<Frame, "undoCount" | "redoCount"> | null {
-    return this.experiment ?? this.frame;
+    const { experiment, frame, terminal } = this;
+    if (experiment || !frame) return experiment;
+    return {
+      undoCount: frame.undoCount + Number(terminal.returns.undo !== undefined),
+      redoCount: frame.redoCount + Number(terminal.returns.redo !== undefined),
+    };
   }
 
   /** What is open as a file, with everything that was typed. */

@@ -2,7 +2,7 @@
 import type { Clock } from "./clock.svelte";
 import type { Named } from "../works/files";
 import { t } from "../messages";
-import { History, type Standing } from "./history";
+import { History, placesOfRun, type Returns, type Standing } from "./history";
 import type { Player } from "./player.svelte";
 import type { Answer, Effect, LineResult } from "./protocol";
 import { settled } from "./sim";
@@ -37,6 +37,8 @@ export interface Typed {
   undoCount: number;
   /** Set for a line of the user, unlike one of a page or of an earlier release: see the worker's `type`. */
   isWatched?: boolean;
+  /** Set in place of a line: the run is again as it was before this place of the log. See `returnTo`. */
+  returnsTo?: number;
 }
 
 /** A line that a swarm has answered. */
@@ -67,8 +69,13 @@ export class Terminal {
   tips = $state.raw<Answer["tips"]>([]);
   /** Everything that was typed since the run was opened, also `undo` and what it has taken back. */
   log = $state.raw<Typed[]>([]);
+  /** How many lines of the log the swarm has been given, which are all but those that a rewind has taken back. */
+  readonly enteredCount = $derived(placesOfRun(this.log).filter((it) => this.log[it]?.returnsTo === undefined).length);
+  /** The answers to those lines, by their places in the log. */
+  answers = $state<(Answer | undefined)[]>([]);
   /** The lines of the log that are in effect. */
   standing = $state.raw<Standing[]>([]);
+  returns = $state.raw<Returns>({});
   readonly places = $derived(new Set(this.standing.map(({ place }) => place)));
   readonly history = $derived(this.log.filter((_, place) => this.places.has(place)));
   /** When the last of those lines has returned. */
@@ -101,7 +108,9 @@ export class Terminal {
     this.dropped = [];
     this.tips = [];
     this.log = [];
+    this.answers = [];
     this.standing = [];
+    this.returns = {};
     this.isFromCopy = false;
     this.lastCommandAt = 0;
     this.#lastInputAt = 0;
@@ -135,9 +144,15 @@ export class Terminal {
     return this.#player.inTurn(() => this.#type(trimmed, wanted, isAtPrompt));
   }
 
-  async #type(line: string, wanted: number | undefined, isAtPrompt: boolean): Promise<Answer> {
+  async #type(line: string, wanted: number | undefined, isAtPrompt: boolean): Promise<Answer | null> {
     const player = this.#player;
     const clock = this.#clock;
+    const place = line === "undo" || line === "redo" ? this.returns[line] : undefined;
+    if (place !== undefined) {
+      await this.returnTo(place, this.log[place - 1]?.to ?? 0);
+      return null;
+    }
+
     const wasPlaying = clock.isPlaying;
     clock.isPlaying = false;
 
@@ -146,11 +161,14 @@ export class Terminal {
     const waits = isAtPrompt || (player.isLesson && wasPlaying);
     const present = waits ? Math.max(clock.now, clock.returnsAt) : clock.now;
     const at = Math.max(wanted ?? present, clock.queuedUntil);
+    const hasWaited = at > clock.now && !player.experiment;
+    // A lesson judges each line at once, and so skips the wait.
+    const playsWait = hasWaited && !player.isLesson && !isMove(line);
 
     // Nothing is awaited between noting the line and moving the clock: a lesson must see both at once.
     const { answer, isStep, now } = player.experiment
       ? await player.experiment.enter(line, at)
-      : this.#show(line, at, true, await player.sim.ask("type", line, at, true));
+      : this.#show(line, at, true, await this.#askWatched(line, at, playsWait));
 
     if (isMove(line)) clock.forgetQueue();
     else if (isStep) {
@@ -159,14 +177,21 @@ export class Terminal {
       if (!player.isLesson) clock.returnsAt = answer.to;
     }
 
-    // A step has run to its end; the page plays it from its beginning. One that has waited must not be kept
-    // out of sight by a stop at the end of the line before it.
-    const hasWaited = at > clock.now && !player.experiment;
-    if (isStep) clock.playFrom((hasWaited && this.standing.at(-1)?.beganAt) || answer.from);
+    // A step has run to its end; the page plays it from its beginning.
+    const beginsAt = (isStep && hasWaited && this.standing.at(-1)?.beganAt) || answer.from;
+    if (playsWait) clock.playToLine(isStep ? beginsAt : answer.to);
+    else if (isStep) clock.playFrom(beginsAt);
     else clock.now = now;
     // In an experiment a clock that stands stays, so that the next event lands at the same moment.
-    if (!isStep || player.experiment) clock.isPlaying = wasPlaying && !isMove(line);
+    if ((!isStep && !playsWait) || player.experiment) clock.isPlaying = wasPlaying && !isMove(line);
     return answer;
+  }
+
+  /** Gives the swarm a line of the user. If the clock has yet to play to that line, the picture must not get ahead. */
+  async #askWatched(line: string, at: number, playsWait: boolean): Promise<LineResult> {
+    const { sim } = this.#player;
+    const result = await sim.ask("type", line, at, true);
+    return playsWait && !result.isTraced ? { ...result, frame: await sim.ask("frame", this.#clock.now) } : result;
   }
 
   /** Gives a line to this swarm, and leaves the clock alone. */
@@ -207,6 +232,7 @@ export class Terminal {
       step: isStep ? place : null,
     };
     this.#said = [...this.#said, said];
+    this.answers[place] = answer;
     return isStep;
   }
 
@@ -221,6 +247,7 @@ export class Terminal {
     const saidBefore = this.said;
     this.log = [...this.log, typed];
     this.standing = this.#history.lines;
+    this.returns = this.#history.returns;
     this.#player.changes += 1;
 
     const replaced = saidBefore.filter(({ step }) => isStep && step !== null && !this.places.has(step));
@@ -246,16 +273,36 @@ export class Terminal {
     return isWritten;
   }
 
-  /** Types again what was typed before, in a run that has just been opened. Returns the answers by their places. */
-  async repeat(log: Typed[]): Promise<Answer[]> {
-    const { sim } = this.#player;
-    const answers: Answer[] = [];
+  /**
+   * Makes the run what it was before a place of the log, with the machine and the variables of the console, and shows
+   * a moment of it. The log keeps the later lines, so this is a rewind that can be undone by returning to its own place.
+   */
+  async returnTo(place: number, at: number) {
+    const player = this.#player;
+    const { log, said } = this;
+    const undoCount = log[place - 1]?.undoCount ?? 0;
 
-    for (const [place, { at, line, text, isWatched }] of log.entries()) {
-      if (text === undefined) {
-        const result = await sim.ask("type", line, at, isWatched === true);
-        this.#note(line, at, place, result);
-        answers[place] = result.answer;
+    this.#clock.pause();
+    await player.load(player.yaml, at);
+    await this.repeat([...log, { at, to: at, line: "", undoCount, returnsTo: place }]);
+    this.#clock.seek(at);
+    player.changes += 1;
+
+    const isRewind = this.returns.undo === log.length;
+    const gone = said.filter(({ step }) => isRewind && step !== null && !this.places.has(step));
+    this.dropped = gone.map(({ line }) => line);
+  }
+
+  /** Types again what was typed before, in a run that has just been opened. */
+  async repeat(log: Typed[]) {
+    const { sim } = this.#player;
+
+    for (const place of placesOfRun(log)) {
+      const { at, line, text, isWatched, returnsTo } = log[place] as Typed;
+      if (returnsTo !== undefined) {
+        this.#history.noteReturn(log, place);
+      } else if (text === undefined) {
+        this.#note(line, at, place, await sim.ask("type", line, at, isWatched === true));
       } else {
         const { isWritten, effect, frame } = await sim.ask("write", line, text, at);
         this.#noteEffect(place, effect, isWritten ? at : Infinity);
@@ -265,8 +312,8 @@ export class Terminal {
 
     this.log = log;
     this.standing = this.#history.lines;
-    this.typed = log.filter((entry) => entry.text === undefined).map((entry) => entry.line);
-    return answers;
+    this.returns = this.#history.returns;
+    this.typed = log.filter(({ line, text }) => line !== "" && text === undefined).map(({ line }) => line);
   }
 
   async #askFiles() {

@@ -1,6 +1,6 @@
 /** Stores works. None ever takes the place of another: not one of another tab, and not an old one in a full store. */
 import { shownTitle } from "../examples/scenarios";
-import { alert, show, withdraw, type Choice } from "../frame/alerts.svelte";
+import { alert, withdraw, type Choice } from "../frame/alerts.svelte";
 import { savePlayground, saveText } from "./save";
 import { pack } from "./share";
 import { guard, store } from "./storage";
@@ -64,10 +64,6 @@ export function rename(id: number, name: string) {
 export function remove(id: number) {
   if (tabWorks.delete(id) && tabWorks.size === 0) withdraw(TAB_ALERT);
   store(WORKS_KEY, storedWorksWithout(id), () => []);
-}
-
-export function announceKeptLines() {
-  show({ about: "kept-lines", text: texts.keptLines, choices: [], isNews: true, details: [] });
 }
 
 /** Keeps a work until the page is left, and says so the first time. */

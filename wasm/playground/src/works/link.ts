@@ -1,5 +1,7 @@
 /** The link to what is open. */
 import { load, OWN, PAGE } from "../examples/scenarios";
+import type { Reading } from "../pages/reader.svelte";
+import { placesOfRun } from "../simulation/history";
 import type { Player } from "../simulation/player.svelte";
 import type { Opened } from "./opened.svelte";
 import { PACKED_FILE } from "./packed-format";
@@ -25,11 +27,21 @@ export async function linkTo(shared: Shareable): Promise<Link> {
   return { fragment: await pack(safe), withValues: await pack(shared), replaced: names };
 }
 
+/** Leaves out the lines that were taken back, which the reader no longer sees and would not know to be in the link. */
+function withoutRewinds(reading: Reading): Reading {
+  const places = placesOfRun(reading.log).filter((place) => reading.log[place]?.returnsTo === undefined);
+  const runs = reading.runs.flatMap((run) => {
+    const start = places.indexOf(run.start);
+    return start < 0 ? [] : { ...run, start, end: start + run.end - run.start };
+  });
+  return { ...reading, log: places.flatMap((place) => reading.log[place] ?? []), runs };
+}
+
 /** Returns a link that names a lesson, a page or a scenario of the project, or else contains what is open. */
 export async function link(player: Player, opened: Opened): Promise<Link> {
   if (player.isLesson) return withoutValues(opened.lessonFragment);
 
-  const page = opened.reader?.reading;
+  const page = opened.reader ? withoutRewinds(opened.reader.reading) : undefined;
   if (page && "name" in page.source && page.log.length === 0) return withoutValues(PAGE + page.source.name);
 
   const { name } = opened;

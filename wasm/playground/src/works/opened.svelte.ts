@@ -132,20 +132,9 @@ export class Opened {
     const reader = await openPage(this.#player, reading, at);
     if (!reader) return false;
 
-    reader.onlosinglines = () => this.#leaveLinesInWork();
     this.#reader = reader;
     this.stack = null;
     return true;
-  }
-
-  /** Saves the page with the reader's lines. What is changed from now on is another work. */
-  async #leaveLinesInWork() {
-    await this.save();
-    // An embedded page stores nothing, and a full store may have refused the last lines.
-    const page = this.#stored?.page;
-    const isKept = isReading(page) && page.log.length === this.#player.terminal.log.length;
-    this.#workId = null;
-    if (isKept) (await import("./keep")).announceKeptLines();
   }
 
   /** Opens stack files as a new work. */

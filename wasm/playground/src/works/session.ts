@@ -13,7 +13,7 @@ function isSession(value: unknown): value is Session {
 export async function resume(player: Player, session: unknown, at: number): Promise<boolean> {
   if (!isSession(session) || !(await player.open(session.yaml, at))) return false;
 
-  const answers = await player.terminal.repeat(session.log);
+  await player.terminal.repeat(session.log);
   player.clock.seek(at);
-  return answers.every((answer, place) => answer.to === session.log[place]?.to);
+  return player.terminal.answers.every((answer, place) => !answer || answer.to === session.log[place]?.to);
 }

@@ -99,7 +99,6 @@ const en = {
   fileFailed: "The file could not be fetched from the server. Check your connection, and try again.",
   lostWithTab:
     "Your latest changes were not kept. They held values of variables or secrets, which other local files could read in the browser's storage.",
-  keptLines: "The lines that you typed after this block are kept in an earlier version, under Your works in the menu.",
   onlyInTab: (names: string[]) =>
     `This work is lost when you close or reload the tab. It holds the values of ${shortList(names)}, which other local files could read in the browser's storage.`,
 };
@@ -191,7 +190,6 @@ export const ko: typeof en = {
   fileFailed: "서버에서 파일을 가져오지 못했습니다. 연결을 확인하고 다시 시도하세요.",
   lostWithTab:
     "최근 변경 내용은 사라졌습니다. 변수나 시크릿 값이 들어 있어, 다른 로컬 파일도 읽을 수 있는 브라우저 저장 공간에 두지 않았습니다.",
-  keptLines: "이 블록 뒤에 직접 입력한 줄은 메뉴의 내 작업에 이전 버전으로 남아 있습니다.",
   onlyInTab: (names) =>
     `탭을 닫거나 새로 고치면 이 작업은 사라집니다. ${shortList(names)} 값이 들어 있어, 다른 로컬 파일도 읽을 수 있는 브라우저 저장 공간에는 두지 않습니다.`,
 };

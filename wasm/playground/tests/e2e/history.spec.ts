@@ -1,7 +1,8 @@
 /** A run has one history: a look changes nothing of it, and a change in the past is undone whole. */
 import { expect, test, type Page } from "@playwright/test";
+import type { Reading } from "../../src/pages/reader.svelte";
 import { drop, finish } from "./bring";
-import { choose, counted, idle, open, pause, saved, seek, settled, storedWorks, type, watch } from "./page";
+import { choose, copiedLink, counted, idle, open, pause, saved, seek, settled, storedWorks, type, watch } from "./page";
 
 watch(test);
 
@@ -96,21 +97,44 @@ test("the blocks of a page are done as long as their lines are in effect", async
   await expect(done).toHaveCount(3);
 });
 
-test("Back to here leaves the reader's own lines in a work of their own", async ({ page }) => {
+test("Back to here is undone whole, also after a reload, and a link lacks what it took back", async ({
+  page,
+  context,
+}) => {
+  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  const blocks = ["a", "b"].map((name) => `\`\`\`sh\ndocker service create -d --name ${name} nginx\n\`\`\``);
   await open(page);
-  await drop(page, { "day.md": "# A day\n\n```sh\ndocker service create -d --name a nginx\n```\n" });
-  await page.getByRole("group", { name: "Block 1" }).locator(".go").click();
-  await idle(page);
+  await drop(page, { "day.md": `# A day\n\n${blocks.join("\n\nThen:\n\n")}\n` });
+  for (const number of [1, 2]) {
+    await page
+      .getByRole("group", { name: `Block ${number}` })
+      .locator(".go")
+      .click();
+    await idle(page);
+  }
   await type(page, "docker service create -d --name mine nginx");
 
-  await button(page, "Back to here").click();
-  await idle(page);
-  await expect(button(page, "Run again")).toHaveCount(0);
-  await expect(page.locator(".alerts")).toContainText("under Your works");
-  await saved(page);
+  await button(page, "Back to here").last().click();
+  await expect(button(page, "Run again")).toHaveCount(1);
+  await expect(page.getByText("2 lines that were typed later are gone")).toBeVisible();
+  await type(page, "docker service create -d --name other nginx");
 
-  const hasOwnLine = (await storedWorks(page)).map(({ yaml }) => yaml.includes("--name mine"));
-  expect(hasOwnLine).toEqual([false, true]);
+  await button(page, "Share").click();
+  const { log, runs } = (await copiedLink(page)).page as Reading;
+  expect(log.map(({ line }) => /--name (\w+)/.exec(line)?.[1])).toEqual(["a", "other"]);
+  expect(runs).toHaveLength(1);
+
+  await saved(page);
+  await page.reload();
+  for (let count = 0; count < 2; count += 1) {
+    await settled(page);
+    await header(page, "Undo").click();
+  }
+  await expect(button(page, "Run again")).toHaveCount(2);
+  await finish(page);
+  await expect(services(page)).toHaveText(["a", "b", "mine"]);
+  await saved(page);
+  expect(await storedWorks(page)).toHaveLength(1);
 });
 
 const asksBeforeLeaving = (page: Page) =>

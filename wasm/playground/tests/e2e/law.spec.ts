@@ -6,7 +6,7 @@
  */
 import { expect, test, type Page } from "@playwright/test";
 import { dice } from "../dice";
-import { drop } from "./bring";
+import { drop, finish } from "./bring";
 import { viewAt } from "./core";
 import { idle, open, pause, saved, seek, settled, state, storedWorks, type, watch } from "./page";
 import { askProgram } from "./program";
@@ -175,6 +175,78 @@ for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCE_COUNT; seed += 1) {
       const stored = (await storedWorks(tab.page)).sort((a, b) => a.id - b.id).map(({ yaml }) => yaml);
       expect(stored.map(namesInFile), story.join("\n")).toEqual(works.map(namesIn));
       await expectAgreement(tab, stored[tab.work] ?? "");
+    }
+  });
+}
+
+const BLOCK_COUNT = 4;
+const BLOCK_NAMES = Array.from({ length: BLOCK_COUNT }, (_, index) => `item${900 + index}`);
+const COURSE = BLOCK_NAMES.map((name) => `Run:\n\n\`\`\`sh\ndocker service create -d --name ${name} nginx\n\`\`\`\n`);
+
+/** Takes back an item and all later ones, as a change that can be undone. */
+function rewound({ items, undo }: Model, name: string): Model {
+  const place = items.findIndex((item) => item.name === name);
+  return { items: items.slice(0, place), undo: [...undo, items], redo: [] };
+}
+
+for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCE_COUNT; seed += 1) {
+  test(`the blocks of a page, typed lines and rewinds have one history (${seed})`, async ({ page }) => {
+    const roll = dice(seed);
+    const story: string[] = [];
+    let model: Model = { items: [], undo: [], redo: [] };
+    let itemCount = 0;
+
+    const doneBlocks = () => BLOCK_NAMES.filter((name) => model.items.some((item) => item.name === name));
+    const block = (name: string) => page.getByRole("group", { name: `Block ${BLOCK_NAMES.indexOf(name) + 1}` });
+
+    const deeds: Record<string, () => Promise<void>> = {
+      async runBlock() {
+        const name = BLOCK_NAMES[doneBlocks().length];
+        if (!name) return;
+        await block(name).locator(".go").click();
+        model = appended(model, 0, name);
+      },
+      async change() {
+        const name = `item${++itemCount}`;
+        await type(page, `docker service create -d --name ${name} nginx`);
+        model = appended(model, 0, name);
+      },
+      async rewind() {
+        const name = doneBlocks()[roll(BLOCK_COUNT) % doneBlocks().length];
+        if (!name) return;
+        await block(name).getByRole("button", { name: "Back to here" }).click();
+        model = rewound(model, name);
+      },
+      async undo() {
+        await type(page, "undo");
+        model = undone(model);
+      },
+      async redo() {
+        // After a rewind, the swarm may offer again what was undone before the block.
+        if (model.redo.length === 0) return;
+        await type(page, "redo");
+        model = redone(model);
+      },
+      async reload() {
+        await page.reload();
+      },
+    };
+    const weighted = ["runBlock", "runBlock", "rewind", "undo", "undo", "redo", ...Object.keys(deeds)];
+
+    await open(page);
+    await drop(page, { "day.md": `# A day\n\n${COURSE.join("\n")}` });
+    for (let step = 0; step < STEP_COUNT; step += 1) {
+      const deed = step < 2 ? "runBlock" : (weighted[roll(weighted.length)] as string);
+      story.push(deed);
+      await deeds[deed]?.();
+      await finish(page);
+      await pause(page);
+      await saved(page);
+
+      const stored = (await storedWorks(page)).map(({ yaml }) => namesInFile(yaml));
+      expect(stored, story.join(", ")).toEqual([namesIn(model)]);
+      await expect(page.locator(".services strong")).toHaveText(model.items.map(({ name }) => name ?? ""));
+      await expect(page.getByRole("button", { name: "Run again" })).toHaveCount(doneBlocks().length);
     }
   });
 }

@@ -2,7 +2,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { origin } from "../../playwright.config";
 import { finish } from "./bring";
-import { askWhy, fileTab, line, open, pause, seek, settled, showSheet, type, watch } from "./page";
+import { askWhy, fileTab, halted, line, open, pause, seek, settled, showSheet, state, type, watch } from "./page";
 
 watch(test);
 test.use({
@@ -47,6 +47,24 @@ test("a learner who only types the course page sees what it promises", async ({ 
   await enter(page, "docker service update --image redis:6.2.5-alpine my-database");
   const tasks = await enter(page, "docker service ps my-database");
   await expect(tasks).toContainText(/(6\.2\.5-alpine\s+\S+\s+Running\s+Running[^]*){3}/);
+});
+
+test("the clock plays on to a line that waits, past the stops on the way", async ({ page }) => {
+  await open(page, "#playground@10");
+  await type(page, "docker service scale web-alb=5 && sleep 20");
+  await halted(page);
+  const stoppedAt = Number(await state(page).getAttribute("data-at"));
+
+  const moments: number[] = [];
+  await page.exposeFunction("noteMoment", (at: string) => moments.push(Number(at)));
+  await state(page).evaluate((element: HTMLElement) => {
+    const { noteMoment } = globalThis as unknown as { noteMoment: (at?: string) => void };
+    new MutationObserver(() => noteMoment(element.dataset["at"])).observe(element, { attributeFilter: ["data-at"] });
+  });
+  await expect(await enter(page, "docker service ls")).toContainText("5/5");
+
+  expect(moments).toEqual(moments.toSorted((a, b) => a - b));
+  expect(moments.filter((at) => stoppedAt < at && at < 30e9)).not.toHaveLength(0);
 });
 
 test("a followed log shows each line once, and events are followed", async ({ page }) => {
@@ -110,6 +128,13 @@ test("Go on does not become an offer under the pointer", async ({ page }) => {
 
   await page.mouse.move(0, 0);
   await expect(main(page)).toHaveText(/^Drain/);
+
+  // Nor does the next offer take the place of one that was clicked.
+  await main(page).click();
+  await finish(page);
+  await expect(main(page)).toHaveText("Go on");
+  await page.mouse.move(0, 0);
+  await expect(main(page)).not.toHaveText("Go on");
 });
 
 test("a worker that has left is not told to recover", async ({ page }) => {
