@@ -130,8 +130,18 @@ impl Simulation {
     /// Like [`Self::run_to_end`], but processes at most `count` events. None if the run is not
     /// over.
     pub fn run_events(&mut self, count: u64) -> Option<End> {
+        self.run_events_until(count, Self::is_quiet)
+    }
+
+    /// Like [`Self::run_to_end`], but does not wait for clients that go on sending requests to a
+    /// settled swarm.
+    pub(crate) fn run_until_settled(&mut self) {
+        while self.run_events_until(u64::MAX, Self::is_settled).is_none() {}
+    }
+
+    fn run_events_until(&mut self, count: u64, is_over: fn(&Self) -> bool) -> Option<End> {
         let limit = self.limit_after(count);
-        let halt = self.run_while(limit, |run| run.until.is_some() || !run.is_quiet());
+        let halt = self.run_while(limit, |run| run.until.is_some() || !is_over(run));
         let end = match halt {
             _ if self.is_over_budget() => End::TooManyEvents,
             HaltReason::EventLimit => return None,

@@ -127,6 +127,18 @@ fn with_its_remedy_applied_no_hazard_is_found_again() {
 }
 
 #[test]
+fn a_fix_does_not_wait_for_the_clients_to_stop() {
+    let scenario = parsed(
+        "cluster: {managers: 1}
+traffic: [{name: people, to: 80, rate: 1, until: 1h}]
+steps: [{at: 1s, run: docker service create -d -p 80:80 nginx}]",
+    );
+    let settled = plan::SettledCluster::of(&scenario, &RunOptions::default()).expect("a cluster");
+    let settled_at = settled.simulation.moment().time;
+    expect!["2.350s"].assert_eq(&settled_at.to_string());
+}
+
+#[test]
 fn reservations_stay_without_a_leader() {
     let mut console = Console::start(imported(), Budget::RUN).expect("a console");
     let free = |console: &Console| -> Vec<i64> {

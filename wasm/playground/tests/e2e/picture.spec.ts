@@ -2,10 +2,13 @@
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
 import { drop, finish, paste } from "./bring";
-import { misplaced, open, pause, seek, settled, sheet, showSheet, type, violations, watch } from "./page";
+import { misplaced, open, pause, seek, settled, sheet, showSheet, state, type, violations, watch } from "./page";
 
 watch(test);
 test.use({ viewport: { width: 1280, height: 720 } });
+
+/** A search plays hundreds of runs. */
+const SEARCH = { timeout: 120_000 };
 
 const columns = (page: Page) =>
   page
@@ -175,7 +178,7 @@ test("Break it names each finding once, with its cause", async ({ page }) => {
   await expect(page.locator(".findings .fails")).toHaveText([/If swarm-\w+ (loses power|is cut off), .*people/]);
   const hang = page.locator(".findings .told:not(.fails)", { hasText: "If the engine of swarm-manager hangs" });
   await expect(hang).toContainText("web-alb is down");
-  await expect(page.locator(".story")).toHaveText([/web-alb is served/], { timeout: 120_000 });
+  await expect(page.locator(".story")).toHaveText([/web-alb is served/], SEARCH);
   expect(await violations(page)).toEqual([]);
 });
 
@@ -190,10 +193,15 @@ test("Break it finds a remedy that holds", async ({ page }) => {
   const failure = page.locator(".findings .fails").filter({ hasText: "requests fail for people" });
   await failure.getByRole("button", { name: "Test remedies" }).click();
   const helps = failure.getByRole("group", { name: "What helps" });
-  await expect(helps).toContainText(/retry a request/i);
+  await expect(helps).toContainText(/retry a request/i, SEARCH);
   await helps.getByRole("button", { name: "Apply" }).click();
+  // The remedy comes when the swarm has settled, and not after the hour for which its client sends requests.
+  await expect(helps).toBeHidden();
+  await pause(page);
+  expect(Number(await state(page).getAttribute("data-at"))).toBeLessThan(600e9);
+
   await page.getByRole("button", { name: "Break it" }).click();
-  await expect(page.getByText("All of this survives every single failure")).toBeVisible();
+  await expect(page.getByText("All of this survives every single failure")).toBeVisible(SEARCH);
 });
 
 test("the link of a host port leads to a node with a task", async ({ page }) => {

@@ -18,9 +18,9 @@ pub struct SettledCluster {
 }
 
 impl SettledCluster {
-    /// Runs the steps of a scenario and waits until nothing is left to do. The scenario's own end
-    /// is ignored. With [`RunOptions::until`], the cluster is taken as it is at that moment, and
-    /// later steps are left out.
+    /// Runs the steps of a scenario and waits until the swarm has settled. The ends of the scenario
+    /// and of its clients are ignored. With [`RunOptions::until`], the cluster is taken as it is at
+    /// that moment, and later steps are left out.
     pub fn of(scenario: &ParsedScenario, options: &RunOptions) -> Result<Self, Diagnostics> {
         let mut scenario = without_reads(scenario);
         scenario.expectations.clear();
@@ -36,7 +36,7 @@ impl SettledCluster {
         let mut simulation = Simulation::start(&scenario, &endless)?;
         match options.until {
             Some(at) => simulation.run_until(at),
-            None => _ = simulation.run_to_end(),
+            None => simulation.run_until_settled(),
         }
 
         Ok(Self {
