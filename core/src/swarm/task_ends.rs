@@ -51,6 +51,9 @@ struct ServiceEnds {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TaskEnds {
     services: CopyOnWrite<FlatMap<ServiceId, CopyOnWrite<ServiceEnds>>>,
+    /// Whether any task has had a grace period that [allows an overlap](may_overlap_successor).
+    /// Without one, the slot of a stopped task need not be searched, which in a job can be long.
+    has_long_grace_period: bool,
     /// When something else than a restart has last happened. A task may end otherwise since then.
     pub(crate) disturbed_at: SimTime,
 }
@@ -200,9 +203,12 @@ impl Swarm {
 
         for change in &commit.changes {
             match change {
-                // An imported cluster begins with tasks that have ended.
-                Change::Task(Delta::Created(task)) if is_over(task) => {
-                    self.note_old_task(None, task);
+                Change::Task(Delta::Created(task)) => {
+                    self.task_ends.has_long_grace_period |= may_overlap_successor(&task.spec);
+                    // An imported cluster begins with tasks that have ended.
+                    if is_over(task) {
+                        self.note_old_task(None, task);
+                    }
                 }
                 Change::Task(Delta::Updated { old, new }) if is_over(new) => {
                     self.note_old_task(Some(old), new);
@@ -232,7 +238,9 @@ impl Swarm {
             self.task_ends.update(service, task);
         } else {
             self.note_stopped_task(service, task);
-            self.note_overlap(service, task);
+            if self.task_ends.has_long_grace_period {
+                self.note_overlap(service, task);
+            }
         }
     }
 
