@@ -334,6 +334,27 @@ fn a_run_is_counted_among_the_seeds_with_which_all_variants_end_alike() {
     }
 }
 
+#[test]
+fn an_outage_of_about_a_minute_is_one_outcome_as_it_is_one_ending() {
+    let scenario = LESSON.replace("web nginx", "web --restart-delay 48s nginx");
+    let scenario = parsed(&scenario.replace("until: 1m", "until: 2m"));
+    let experiment = Experiment::of(&scenario, &RunOptions::default())
+        .unwrap()
+        .seeds(12);
+    let played: Vec<_> = (0..experiment.run_count())
+        .map(|it| experiment.play(it))
+        .collect();
+    let result = experiment.result(&played);
+
+    let variant = &result.variants[0];
+    let [outcome] = &variant.outcomes[..] else {
+        panic!("{:?}", variant.outcomes);
+    };
+    expect!["web is down for 58s to 1m4.3s Some(High)"]
+        .assert_eq(&format!("{} {:?}", outcome.worst, outcome.severity));
+    assert_eq!(variant.shown_run.as_ref().unwrap().similar_runs, 12);
+}
+
 /// Types a line into each column of the lesson at 12s.
 fn after_typing(line: &str) -> ParsedScenario {
     let file = parsed(LESSON);

@@ -251,24 +251,3 @@ fn count_looping_tasks(statements: &mut Vec<Statement<'_>>) {
         statements.remove(tasks);
     }
 }
-
-impl OutcomeFact {
-    /// Whether two facts with one key have the same words, apart from their numbers. The words on
-    /// an outage do not say how it is judged, so its count of runs must not depend on that.
-    fn reads_like(&self, other: &Self) -> bool {
-        let is_down_often = |fact: &Self| {
-            matches!(
-                fact.meaning,
-                FactValue::DownOften { .. } | FactValue::DownInLoop { .. }
-            )
-        };
-        let is_same_outage = self.topic == FactTopic::Outage
-            && self.exits_with_zero == other.exits_with_zero
-            && (self.meaning.is_same_kind(&other.meaning)
-                || (is_down_often(self) && is_down_often(other)));
-        let has_other_error = self.topic == FactTopic::Failed
-            && self.cause != other.cause
-            && sentence::how_tasks_fail(self) != sentence::how_tasks_fail(other);
-        is_same_outage || (self.shares_sentence_with(other) && !has_other_error)
-    }
-}

@@ -274,7 +274,7 @@ pub struct RunOutcome {
     pub worst: Message,
     /// What `worst` is about. Absent if nothing goes wrong.
     pub topic: Option<FactTopic>,
-    /// How bad `worst` is. Absent if nothing goes wrong.
+    /// How bad `worst` is, at most. Absent if nothing goes wrong.
     pub severity: Option<FindingSeverity>,
     /// The number of runs.
     pub runs: usize,

@@ -217,7 +217,7 @@ fn examples_of_outcomes<'r>(
 
 fn have_same_worst_harm(result: &ExperimentResult, a: &VariantOutcome, b: &VariantOutcome) -> bool {
     match (worst_of(result, a), worst_of(result, b)) {
-        (Some(a), Some(b)) => a.is_like(b),
+        (Some(a), Some(b)) => a.reads_like(b),
         (None, None) => true,
         _ => false,
     }

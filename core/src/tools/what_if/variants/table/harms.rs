@@ -24,6 +24,13 @@ struct RunRows {
 }
 
 impl FactGroup<'_> {
+    /// Returns the first of the facts that are judged worst.
+    fn worst(&self) -> &OutcomeFact {
+        let facts = self.facts.iter().copied();
+        let worst = facts.min_by_key(|fact| Reverse(fact.harm));
+        worst.expect("a group has a fact")
+    }
+
     fn sentence(&self) -> Message {
         let has_same_subjects = self.runs.iter().all(|run| run.rows == self.runs[0].rows);
         let scope = if has_same_subjects {
@@ -49,7 +56,7 @@ fn group_by_worst_harm<'f>(grid: &FactGrid<'f>, run_count: usize) -> Vec<FactGro
             run,
             rows: worst_rows,
         };
-        match groups.iter_mut().find(|it| it.facts[0].is_like(worst)) {
+        match groups.iter_mut().find(|it| it.facts[0].reads_like(worst)) {
             Some(group) => {
                 group.facts.extend(facts);
                 group.runs.push(run_rows);
@@ -61,7 +68,7 @@ fn group_by_worst_harm<'f>(grid: &FactGrid<'f>, run_count: usize) -> Vec<FactGro
         }
     }
 
-    groups.order_by_key(|it| Reverse((it.facts[0].severity_key(), it.runs.len())));
+    groups.order_by_key(|it| Reverse((it.worst().severity_key(), it.runs.len())));
     groups
 }
 
@@ -89,7 +96,7 @@ pub(crate) fn outcomes(grid: &FactGrid<'_>, seeds: &[Option<u64>]) -> Vec<RunOut
         .map(|group| RunOutcome {
             worst: group.sentence(),
             topic: Some(group.facts[0].topic),
-            severity: group.facts[0].harm.map(|harm| harm.severity),
+            severity: group.worst().harm.map(|harm| harm.severity),
             runs: group.runs.len(),
             seed: seeds[group.runs[0].run],
         })
