@@ -3124,7 +3124,7 @@ export interface MessageArgs {
    * @example can run on {node} only, so it is unavailable while that node is down */
   "risk.one_node": { node: string };
   /** A service with one task.
-   * @example has one task. If its node fails, the service is unavailable until the managers have noticed it and the task runs elsewhere */
+   * @example has one task. If its node fails, the service is unavailable until another node runs the task or, if none may, until that node is back */
   "risk.one_task": Record<never, never>;
   /** A service whose tasks share a node.
    * @example all {replicas} tasks are on {node} and fail together with it */

@@ -50,8 +50,8 @@ messages! {
     one_node(node: &str) = "can run on {node} only, so it is unavailable while that node is down";
     /// A service with one task.
     one_task() =
-        "has one task. If its node fails, the service is unavailable until the managers have noticed \
-         it and the task runs elsewhere";
+        "has one task. If its node fails, the service is unavailable until another node runs the \
+         task or, if none may, until that node is back";
     /// A service whose tasks share a node.
     same_node(replicas: u64, node: &str) =
         "all {replicas} tasks are on {node} and fail together with it";

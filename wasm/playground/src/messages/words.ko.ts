@@ -566,7 +566,7 @@ export const ko: Wording<OwnCode> = {
     `이 노드가 멈추면 ${josa(tasks, "은/는")} 다른 곳에서 실행될 수 없습니다: ${reason}`,
   "risk.one_node": ({ node }) => `${node}에서만 실행될 수 있어, 그 노드가 없으면 쓸 수 없습니다`,
   "risk.one_task": () =>
-    "태스크가 하나입니다. 노드가 멈추면 매니저가 알아채고 다른 곳에서 실행될 때까지 쓸 수 없습니다",
+    "태스크가 하나입니다. 노드가 멈추면 다른 노드에서 실행될 때까지, 그럴 노드가 없으면 그 노드가 돌아올 때까지 쓸 수 없습니다",
   "risk.same_node": ({ replicas, node }) => `태스크 ${replicas}개가 모두 ${node}에 있어 함께 멈춥니다`,
   "risk.local_volume": ({ volume, target, nodes }) =>
     `${target}의 볼륨 ${josa(volume, "은/는")} 노드마다 따로 있고 태스크는 노드 ${nodes}대에서 실행될 수 있습니다. 옮겨 간 태스크는 빈 볼륨을 만납니다`,
