@@ -72,7 +72,9 @@ const en = {
     apply: "Apply",
   },
   similarRuns: (count: number, total: number) =>
-    count === total ? `All ${total} runs end like this one.` : `${count} of ${total} runs end like this one.`,
+    count === total
+      ? `All ${total} runs end like this one.`
+      : `${count} of ${total} runs end like this one in every column.`,
   backToOwn: "A typed line goes to the file’s own run, so the columns now play that one.",
   playChosen: "Play a usual run",
   playOwn: "Play the file’s run",

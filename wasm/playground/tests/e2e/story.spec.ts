@@ -154,7 +154,9 @@ for (const file of readdirSync(folder).filter((name) => name.startsWith("what-if
     expect(texts[0]).toBe(englishOf(yaml, "question"));
     expect(texts.filter((text) => harm.test(text))).not.toEqual([]);
     await expect(page.locator(".conclusion")).toHaveText(englishOf(yaml, "description"));
-    await expect(page.locator(".played")).toHaveText(/^\s*(All|[3-9]\d of) 100 runs end like this one\.\s*$/);
+    await expect(page.locator(".played")).toHaveText(
+      /^\s*(All|[3-9]\d of) 100 runs end like this one( in every column)?\.\s*$/,
+    );
 
     await expect(page.locator(".plate.bad").first()).toBeVisible();
     await expect(page.locator(".plate.good, .plate.warning").first()).toBeVisible();
@@ -253,7 +255,7 @@ test("without a question, the page waits on the title and then plays a usual run
   await expect(sentence(page)).toHaveText("Racks");
   await expect(state(page)).toHaveAttribute("data-playing", "false");
   await reveal(page);
-  await expect(page.locator(".played")).toHaveText(/^\s*\d+ of 100 runs end like this one\.\s*$/);
+  await expect(page.locator(".played")).toHaveText(/^\s*\d+ of 100 runs end like this one in every column\.\s*$/);
 });
 
 test("a learner who starts before the core has chosen keeps the file's run, and gets a chip", async ({ page }) => {
