@@ -135,9 +135,7 @@ async function stackFilesAmong(player: Player, files: Named[], refusals: string[
 }
 
 /** Whether files that were dropped only add to the open stacks, as an override or a secret does. */
-async function completes(player: Player, { files: open }: OwnStack, added: Named[]): Promise<boolean> {
-  if (added.some(({ name }) => open.some((file) => file.name === name))) return false;
-
+async function completes(player: Player, open: Named[], added: Named[]): Promise<boolean> {
   const count = async (files: Named[]) => (await player.sim.ask("findStacks", asPairs(files)).catch(() => [])).length;
   const openCount = await count(open);
   return openCount > 0 && openCount === (await count([...open, ...added]));
@@ -145,8 +143,20 @@ async function completes(player: Player, { files: open }: OwnStack, added: Named
 
 async function review(player: Player, files: Named[], stackFiles: Named[], page: Page) {
   const { stack } = page;
-  if (stack && (stackFiles.length === 0 || (await completes(player, stack, files)))) stack.write(files);
-  else await page.review([...new Set([...stackFiles, ...files])]);
+  const kept = stack?.files.filter(({ name }) => files.every((file) => file.name !== name)) ?? [];
+  // Another main file begins another project.
+  const keepsMainFile = stack && kept[0] === stack.files[0];
+  const addsToStack = keepsMainFile && (stackFiles.length === 0 || (await completes(player, kept, files)));
+
+  if (!addsToStack) await page.review([...new Set([...stackFiles, ...files])]);
+  // The files that are replaced stay in the earlier work.
+  else if (kept.length < stack.files.length) await page.review([...kept, ...files]);
+  else stack.write(files);
+
+  const usesVariables = [...stackFiles, ...(addsToStack ? kept : [])].some(({ text }) => text.includes("${"));
+  if (usesVariables && files.some(({ name }) => /(^|\/)\.env$/.test(name))) {
+    show({ about: "files", text: texts.dotEnv, choices: [], isNews: true, details: [] });
+  }
 }
 
 /** Writes files to the node of the console, and returns those that it has taken. */

@@ -36,6 +36,8 @@ const en = {
     `There is no stack file, scenario, page or output of \`docker inspect\` here, so these files were only written to ${node}: ${shortList(files)}.`,
   noObjects: (file: string) =>
     `${file} was not imported, because its list is empty. \`docker inspect\` has found no objects.`,
+  dotEnv:
+    "`docker stack deploy` does not fill in variables from .env, and neither does this page. State them under `environment` in a file named .swarmlab.yaml, and drop that too.",
   moreRefused: (count: number) => `${count} more were left out.`,
 
   doesNotRun: (service: string) =>
@@ -130,6 +132,8 @@ export const ko: typeof en = {
     `스택 파일, 시나리오, 문서, \`docker inspect\` 출력이 없어서 다음 파일을 ${node}에 쓰기만 했습니다: ${shortList(files)}.`,
   noObjects: (file) =>
     `${file}: 목록이 비어 있어 가져오지 않았습니다. \`docker inspect\`가 아무 객체도 찾지 못했습니다.`,
+  dotEnv:
+    "`docker stack deploy`는 .env의 변수를 채워 넣지 않으며, 이 페이지도 마찬가지입니다. .swarmlab.yaml 파일의 `environment`에 적고 그 파일도 놓으세요.",
   moreRefused: (count) => `그 밖에 ${count}개가 빠졌습니다.`,
 
   doesNotRun: (service) => `${service}: 장애가 없어도 실행되지 않습니다. 표는 시작했다고 가정한 결과입니다.`,

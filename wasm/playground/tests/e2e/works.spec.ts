@@ -2,6 +2,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import type { ServiceTable } from "../../src/core";
+import type { Named } from "../../src/works/files";
 import { pack } from "../../src/works/share";
 import { drop, dropFolder, paste } from "./bring";
 import { choose, copiedLink, idle, open, saved, settled, storedWorks, type, violations, watch } from "./page";
@@ -129,6 +130,28 @@ test("a dropped secret file is added, and the stack file is kept", async ({ page
   await expect(button(page, "password.txt")).toBeVisible();
   await checked(page);
   expect(await download(page)).toBe(stackOf("web"));
+});
+
+test("a dropped file that replaces one begins another work, and .env is said not to be read", async ({ page }) => {
+  const override = (count: number) => `services:\n  web:\n    deploy: {replicas: ${count}}\n`;
+  await open(page);
+  await drop(page, {
+    "shop.yml": stackOf("web", "    hostname: ${NAME}\n"),
+    "shop.prod.yml": override(2),
+    ".env": "NAME=a",
+  });
+  await expect(page.locator(".alerts")).toContainText("does not fill in variables from .env");
+  await checked(page);
+  await saved(page);
+
+  await drop(page, { "shop.prod.yml": override(3), ".env": "NAME=b" });
+  await checked(page);
+  await saved(page);
+  const works = (await storedWorks(page)).map(({ stack }) => (stack as Named[]).map(({ text }) => text).slice(1));
+  expect(works).toEqual([
+    [override(3), "NAME=b"],
+    [override(2), "NAME=a"],
+  ]);
 });
 
 test("a download keeps the line ends of the file", async ({ page }) => {
