@@ -2,7 +2,6 @@
   /** Commands or a file: where it runs, the values of its placeholders, and what it has printed. */
   import type { PageBlock } from "../core";
   import type { Named } from "../works/files";
-  import { guard } from "../works/storage";
   import { texts as common } from "../works/texts";
   import Output from "./Output.svelte";
   import Picker from "./Picker.svelte";
@@ -22,13 +21,12 @@
   let chosenMachine = $state<string | null>(null);
   /** The machine that the block runs on; empty for the container in which the console is. */
   let machine = $derived(chosenMachine ?? block.node ?? player.machine);
-  let name = $derived(block.file);
+  let edit = $derived(reader.edits.find((it) => it.block === index));
+  let name = $derived(block.file === null ? null : (edit?.name ?? block.file));
   let content = $derived(block.extended_file ?? block.text);
-  let edited = $state<string | null>(null);
-  /** The edit that has last been run, and so is in the stored work. */
-  let lastRunEdit: string | null = null;
-  const hasUnsavedEdit = () => edited !== null && edited !== content && edited !== lastRunEdit;
-  $effect(() => guard(hasUnsavedEdit));
+  let isEditorAskedFor = $state(false);
+  /** The text in the editor; null while that is closed. */
+  let edited = $derived(edit?.text ?? (isEditorAskedFor ? content : null));
   /** The values of this run. IDs change, so each run asks again. */
   let values: Record<string, string> = {};
   let stop = $state.raw<Stop>();
@@ -44,6 +42,14 @@
     return block.label ?? texts.run;
   });
 
+  const write = (text: string) => reader.edit(index, { name: name ?? "", text });
+
+  /** Closing the editor brings the page's own text back. */
+  function toggleEditor() {
+    isEditorAskedFor = edited === null;
+    if (edit) reader.edit(index, null);
+  }
+
   function chooseMachine(choice: string) {
     chosenMachine = choice;
     stop = undefined;
@@ -58,7 +64,6 @@
     stop = undefined;
     values = {};
     tried = [];
-    lastRunEdit = edited;
 
     if (name !== null) return runLines([], { name, text: edited ?? content });
     if (edited === null) return proceed(block.values);
@@ -124,8 +129,11 @@
   {#if edited === null}
     <pre>{block.text.trimEnd()}</pre>
   {:else}
-    <textarea bind:value={edited} rows={edited.split("\n").length} aria-label={texts.edit} spellcheck="false"
-    ></textarea>
+    <textarea
+      bind:value={() => edited ?? "", write}
+      rows={edited.split("\n").length}
+      aria-label={texts.edit}
+      spellcheck="false"></textarea>
   {/if}
   <div class="tools">
     <button class="go outlined" class:due={reader.next === index} bind:this={button} onclick={begin}>
@@ -149,8 +157,8 @@
         {texts.guessed}
       </span>{/if}
     <span class="rest muted">
-      <button aria-pressed={edited !== null} onclick={() => (edited = edited === null ? content : null)}>
-        {texts.edit}
+      <button aria-pressed={edited !== null} onclick={toggleEditor}>
+        {edit ? texts.discardEdit : texts.edit}
       </button>
       {#if runs.length > 0}
         <button title={texts.rewindAbout} onclick={() => rewind()}>

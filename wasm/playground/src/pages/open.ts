@@ -5,7 +5,7 @@ import { language } from "../messages";
 import { hasVariants, type Player } from "../simulation/player.svelte";
 import type { Typed } from "../simulation/terminal.svelte";
 import { load } from "../examples/scenarios";
-import { Reader, TOUR, type Reading, type Run, type Source } from "./reader.svelte";
+import { Reader, TOUR, type BlockEdit, type OfBlock, type Reading, type Run, type Source } from "./reader.svelte";
 
 /** The pages of the project are parsed when the playground is built, so the first minute needs no parser. */
 const BUNDLED = import.meta.glob<MarkdownPage>(["../../../../pages/*.md", "!**/first-minute.md"], {
@@ -23,15 +23,15 @@ async function find(player: Player, { source, scenario }: Reading): Promise<Mark
   return file === TOUR ? tour : BUNDLED[`../../../../pages/${file}.md`]?.();
 }
 
-/** The stored runs, with the indices that their blocks have in this release. */
-function runsIn({ blocks }: MarkdownPage, { source, runs }: Reading) {
-  if ("name" in source) return runs;
+/** Gives stored runs or edits the indices that their blocks have in this release. */
+function placedIn<T extends OfBlock>({ blocks }: MarkdownPage, source: Source, stored: T[]): T[] {
+  if ("name" in source) return stored;
 
-  return runs.flatMap((run) => {
+  return stored.flatMap((item) => {
     const block = blocks.findIndex(({ line, earlier_index }) =>
-      run.line ? line === run.line : earlier_index === run.block,
+      item.line ? line === item.line : earlier_index === item.block,
     );
-    return block < 0 ? [] : { ...run, block, line: blocks[block]?.line };
+    return block < 0 ? [] : { ...item, block, line: blocks[block]?.line };
   });
 }
 
@@ -54,8 +54,10 @@ export async function openPage(player: Player, reading: Reading, at?: number): P
     }
     if (!(await player.open(yaml, at ?? page.begins_ns))) throw new Error((await texts()).noCluster);
 
-    const reader = new Reader(player, page, reading.source);
-    if (reading.log.length > 0) await reader.resume({ log: reading.log, runs: runsIn(page, reading) }, player.now);
+    const { source, log, runs, edits = [] } = reading;
+    const reader = new Reader(player, page, source);
+    reader.edits = placedIn(page, source, edits);
+    if (log.length > 0) await reader.resume({ log, runs: placedIn(page, source, runs) }, player.now);
     if (at === undefined || reader.isTour) player.begin();
     return reader;
   } catch (error) {
@@ -82,16 +84,20 @@ function isRun(run: Partial<Run> | null): boolean {
   return Array.isArray(warnings) && warnings.every(isString) && values.every(isString);
 }
 
+const isEdit = (edit: Partial<BlockEdit> | null) => isString(edit?.name) && isString(edit.text);
+
 /** Checks a value from a link or the browser's store, which can hold anything. */
 export function isReading(value: unknown): value is Reading {
-  const { source, scenario, log, runs } = (value ?? {}) as Partial<Reading>;
+  const { source, scenario, log, runs, edits = [] } = (value ?? {}) as Partial<Reading>;
   const { name, markdown } = (source ?? {}) as Record<string, unknown>;
   return (
     isString(markdown ?? name) &&
     isString(scenario ?? "") &&
     Array.isArray(log) &&
     Array.isArray(runs) &&
+    Array.isArray(edits) &&
     log.every(isTyped) &&
-    runs.every(isRun)
+    runs.every(isRun) &&
+    edits.every(isEdit)
   );
 }

@@ -2,6 +2,7 @@
 import type { MarkdownPage, PageBlock, PagePane } from "../core";
 import type { Player } from "../simulation/player.svelte";
 import type { Typed } from "../simulation/terminal.svelte";
+import type { Named } from "../works/files";
 import type { Answer } from "../simulation/protocol";
 
 /** How long a block may take on the screen. */
@@ -10,11 +11,19 @@ const SHOW_SECONDS = 13;
 /** A page of the project by its name, or any other by its text. */
 export type Source = { name: string } | { markdown: string };
 
-/** A block that has run: its index, and its part of the player's log. */
-export interface Run {
+/** Something that belongs to a block. */
+export interface OfBlock {
+  /** The index of the block. */
   block: number;
   /** The line of the block. Another release may count blocks differently. */
   line?: number | undefined;
+}
+
+/** The reader's own text for a block, with the name of its file. Commands have an empty name. */
+export type BlockEdit = OfBlock & Named;
+
+/** A block that has run, with its part of the player's log. */
+export interface Run extends OfBlock {
   start: number;
   end: number;
   /** The ways in which the run is not what the page says, in the language in which it was read. */
@@ -30,6 +39,7 @@ export interface Reading {
   scenario?: string | null;
   log: Typed[];
   runs: Run[];
+  edits?: BlockEdit[];
 }
 
 /** Types the lines of a block, one after the other. */
@@ -59,6 +69,7 @@ export const linesOf = (block: PageBlock, values = block.values) =>
 export class Reader {
   /** The panes that the user has asked for or put away. */
   panes = $state<Partial<Record<PagePane, boolean>>>({});
+  edits = $state.raw<BlockEdit[]>([]);
   isBusy = $state(false);
   /** The block that has stopped, whether a placeholder is open in it, and the first value that is offered for that. */
   asking = $state.raw<{ block: number; choice: string | undefined; isOpen: boolean } | null>(null);
@@ -139,7 +150,15 @@ export class Reader {
   }
 
   get reading(): Reading {
-    return { source: this.source, scenario: this.page.scenario, log: this.player.terminal.log, runs: this.#runs };
+    const { source, page, player, edits } = this;
+    return { source, scenario: page.scenario, log: player.terminal.log, runs: this.#runs, edits };
+  }
+
+  /** Gives a block another text, or with null that of the page again. */
+  edit(block: number, edited: Named | null) {
+    const others = this.edits.filter((edit) => edit.block !== block);
+    this.edits = edited ? [...others, { block, line: this.page.blocks[block]?.line, ...edited }] : others;
+    this.player.changes += 1;
   }
 
   /** The values that placeholders have had in other blocks. A block that runs again asks for its own again. */

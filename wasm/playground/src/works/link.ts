@@ -42,7 +42,8 @@ export async function link(player: Player, opened: Opened): Promise<Link> {
   if (player.isLesson) return withoutValues(opened.lessonFragment);
 
   const page = opened.reader ? withoutRewinds(opened.reader.reading) : undefined;
-  if (page && "name" in page.source && page.log.length === 0) return withoutValues(PAGE + page.source.name);
+  const isUnread = page?.log.length === 0 && !page.edits?.length;
+  if (isUnread && "name" in page.source) return withoutValues(PAGE + page.source.name);
 
   const { name } = opened;
   const yaml = await player.file();

@@ -2,7 +2,7 @@
 import { show } from "../frame/alerts.svelte";
 import type { Reading } from "../pages/reader.svelte";
 import type { Player } from "../simulation/player.svelte";
-import type { Named } from "./files";
+import { asPairs, type Named } from "./files";
 import { saveText } from "./save";
 import type { Shared } from "./share";
 import { texts } from "./texts";
@@ -23,7 +23,7 @@ export interface Replaced<T> {
 export async function forOthers(shared: Shareable): Promise<Replaced<Shareable>> {
   if (shared.page) return readingForOthers(shared, shared.page);
 
-  const files = (shared.stack ?? []).map(({ name, text }): [string, string] => [name, text]);
+  const files = asPairs(shared.stack ?? []);
   const replaced = await withPlaceholders(shared.yaml, { files });
   const stack = shared.stack && replaced.files.map(([name, text]) => ({ name, text }));
   return { safe: { ...shared, yaml: replaced.yaml, stack }, names: replaced.names };
@@ -34,12 +34,14 @@ async function readingForOthers(shared: Shareable, reading: Reading): Promise<Re
   const page = "markdown" in reading.source ? reading.source.markdown : "";
   const written = reading.scenario ?? undefined;
   const files = reading.log.map(({ line, text }): [string, string] => [line, text ?? ""]);
-  const replaced = await withPlaceholders(shared.yaml, { page, written, files });
+  const edits = reading.edits ?? [];
+  const replaced = await withPlaceholders(shared.yaml, { page, written, files: [...files, ...asPairs(edits)] });
 
   const log = reading.log.map((typed, index) =>
     typed.text === undefined ? typed : { ...typed, text: replaced.files[index]?.[1] ?? "" },
   );
-  const safeReading = { ...reading, log };
+  const safeEdits = edits.map((edit, index) => ({ ...edit, text: replaced.files[files.length + index]?.[1] ?? "" }));
+  const safeReading = { ...reading, log, edits: safeEdits };
   if (written) safeReading.scenario = (await withPlaceholders(written, { page, written })).yaml;
   return { safe: { ...shared, yaml: replaced.yaml, page: safeReading }, names: replaced.names };
 }

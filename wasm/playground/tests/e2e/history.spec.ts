@@ -140,17 +140,40 @@ test("Back to here is undone whole, also after a reload, and a link lacks what i
 const asksBeforeLeaving = (page: Page) =>
   page.evaluate(() => !dispatchEvent(new Event("beforeunload", { cancelable: true })));
 
-test("the browser asks before it drops a block that is edited and has not run", async ({ page }) => {
+test("the edit of a block is kept with the work and in a link, without the value of a secret", async ({
+  page,
+  context,
+}) => {
+  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await open(page);
-  await drop(page, { "day.md": "# A day\n\n```sh\ndocker node ls\n```\n" });
-  await button(page, "Edit").click();
-  await saved(page);
+  const blocks = ["```sh\ndocker node ls\n```", "<!-- swarmlab file=key.txt -->\n```\nsample\n```"];
+  const creation = "```sh\ndocker secret create key key.txt\n```";
+  await drop(page, { "day.md": `# A day\n\n${[...blocks, creation].join("\n\n")}\n` });
+  const block = (number: number) => page.getByRole("group", { name: `Block ${number}` });
+  const editor = (number: number) => block(number).getByRole("textbox", { name: "Edit" });
 
-  await page.getByRole("textbox", { name: "Edit" }).fill("docker service ls");
-  expect(await asksBeforeLeaving(page)).toBe(true);
-
-  await page.getByRole("group", { name: "Block 1" }).locator(".go").click();
+  for (const [index, text] of ["docker service ls", "hunter2-of-mine"].entries()) {
+    await block(index + 1)
+      .getByRole("button", { name: "Edit" })
+      .click();
+    await editor(index + 1).fill(text);
+  }
+  for (const number of [2, 3]) {
+    await block(number).locator(".go").click();
+    await idle(page);
+  }
   await saved(page);
+  await page.reload();
+  await expect(editor(1)).toHaveValue("docker service ls");
+
+  await button(page, "Share").click();
+  const link = JSON.stringify(await copiedLink(page));
+  expect(link).toContain("docker service ls");
+  expect(link).not.toContain("hunter2");
+
+  await page.keyboard.press("Escape");
+  await block(1).getByRole("button", { name: "Discard my edit" }).click();
+  await expect(block(1).locator("pre")).toHaveText("docker node ls");
 });
 
 async function askWhatIf(page: Page, offer: string) {
