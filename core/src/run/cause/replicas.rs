@@ -190,6 +190,7 @@ impl<'s> SwarmCauseIndex<'s> {
             .values()
             .filter_map(|tasks| EmptySlot::new(tasks, period))
             .collect();
+        let empty_count = empty_slots.len();
 
         let recovered = if period.is_over {
             service
@@ -206,7 +207,7 @@ impl<'s> SwarmCauseIndex<'s> {
             self.waits_without_recovery(&empty_slots, period)
         };
 
-        let mut triggers = self.why_empty(&empty_slots, period);
+        let mut triggers = self.why_empty(&empty_slots, empty_count, period);
         // What has prolonged a wait, such as the loss of the leader, is a cause too.
         triggers.extend(waits.triggers);
         PeriodExplanation {
@@ -247,10 +248,12 @@ impl<'s> SwarmCauseIndex<'s> {
         waits
     }
 
-    /// Returns the events that emptied the slots, and those that kept them empty.
+    /// Returns the events that emptied the `slots`, and those that kept them empty. `empty_count`
+    /// also counts the empty slots that need no explanation.
     fn why_empty(
         &self,
         slots: &[EmptySlot<'_, 's>],
+        empty_count: usize,
         period: UnderReplicatedPeriod,
     ) -> Vec<Trigger<'s>> {
         let has_lost_all_of_several = period.available == 0 && slots.len() > 1;
@@ -259,6 +262,14 @@ impl<'s> SwarmCauseIndex<'s> {
 
         for slot in slots {
             let mut slot_triggers = self.why_emptied(slot, period);
+            // An update may only hand a lack of room from one slot to another.
+            if let Some(lost_at) = slot.lost_at() {
+                slot_triggers.retain(|trigger| {
+                    !trigger.is_spec_change()
+                        || self.count_slots_without_room(period.service, trigger.at, lost_at)
+                            < empty_count
+                });
+            }
             // If a node took all replicas with it, what had moved them there is a cause too.
             if has_lost_all_of_several && slot_triggers.iter().any(Trigger::is_about_node) {
                 slot_triggers.extend(self.why_moved(slot, period.from));
@@ -285,6 +296,17 @@ impl<'s> SwarmCauseIndex<'s> {
         // An event at the very end of the period is no cause, unless the period has no length.
         triggers.retain(|trigger| trigger.at < period.until || trigger.at <= period.from);
         triggers
+    }
+
+    /// Counts the slots of a service whose task lacked a node just before `from`, and that still have
+    /// no available task at `until`.
+    fn count_slots_without_room(&self, service: ServiceId, from: SimTime, until: SimTime) -> usize {
+        let slots = self.services.get(&service).into_iter();
+        slots
+            .flat_map(|it| it.slots.values())
+            .filter(|tasks| tasks.iter().any(|it| lacks_node_before(it, from)))
+            .filter(|tasks| !tasks.iter().any(|it| it.is_available_at(until)))
+            .count()
     }
 
     /// Returns why a slot had no available task when the period began.
@@ -403,8 +425,11 @@ impl<'s> SwarmCauseIndex<'s> {
             TriggerKind::Node(NodeSetback::Stalled) => {
                 !(has_started_before(life, terminated_at) && has_ended_period(life, period))
             }
-            // An update during the period is an attempt at a repair, not a cause.
-            TriggerKind::Spec(_) => terminated_at <= period.from,
+            // An update during the period is an attempt at a repair, not a cause. Neither is one
+            // that has replaced a task without a node.
+            TriggerKind::Spec(_) => {
+                terminated_at <= period.from && !lacks_node_before(life, trigger.at)
+            }
             // Name only the first of the failures in a slot.
             _ => !(has_earlier_failure && trigger.is_failure()),
         };
@@ -430,6 +455,13 @@ impl<'s> SwarmCauseIndex<'s> {
         });
         (!has_old_node_failed_since).then(|| trigger.with_moved_task(self.task_name(old)))
     }
+}
+
+/// Whether the scheduler had found no node for a task that was still wanted just before `moment`.
+fn lacks_node_before(life: &TaskLifecycle<'_>, moment: SimTime) -> bool {
+    life.unplaced().is_some_and(|(at, _)| at < moment)
+        && life.assigned_at().is_none_or(|at| moment <= at)
+        && life.unwanted().is_none_or(|(at, _)| moment <= at)
 }
 
 /// Whether a task has become available with a container that was started before `moment`.

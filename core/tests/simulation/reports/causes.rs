@@ -118,6 +118,32 @@ fn a_drain_that_has_put_all_replicas_on_one_node_is_named() {
 }
 
 #[test]
+fn an_update_is_blamed_for_a_shortfall_only_if_there_was_room_before() {
+    check(
+        "--replicas 3 --replicas-max-per-node 1 nginx
+- {at: 20s, run: docker service update -d --force --update-parallelism 0 web}",
+        &expect![[r#"
+            lines [6]: the update of web is stuck because the scheduler answered "no suitable node (max replicas per node limit exceed)" for web.3 at 20s.
+            lines [6]: web was down for 600ms because web was updated at 20s.
+              600ms  until web.1 had started on worker1
+            lines []: web has had 2/3 replicas available since 22s.
+              1m8s  so far, and web.3 is pending with "no suitable node (max replicas per node limit exceed; 1 node not available for new tasks)"
+        "#]],
+    );
+    check(
+        "--replicas 3 --replicas-max-per-node 1 nginx
+- {at: 20s, run: docker service update -d --constraint-add node.hostname==worker1 --force --update-parallelism 0 web}",
+        &expect![[r#"
+            lines [6]: the update of web is stuck because the scheduler answered "no suitable node (scheduling constraints not satisfied on 1 node; max replicas per node limit exceed)" for web.2 at 20s.
+            lines [6]: web was down for 500ms because web was updated at 20s.
+              500ms  until web.1 had started on worker1
+            lines [6]: web has had 1/3 replicas available since 21.9s because web was updated at 20s.
+              1m8.1s  so far, and web.2 is pending with "no suitable node (1 node not available for new tasks; scheduling constraints not satisfied on 1 node; max replicas per node limit exceed)"
+        "#]],
+    );
+}
+
+#[test]
 fn a_command_is_blamed_for_what_it_does_later() {
     check(
         "slow
