@@ -3,7 +3,20 @@ import { expect, test, type Page } from "@playwright/test";
 import { origin } from "../../playwright.config";
 import { pack } from "../../src/works/share";
 import { drop, paste } from "./bring";
-import { idle, line, open, pause, settled, showSheet, state, takeStep, type, violations, watch } from "./page";
+import {
+  idle,
+  line,
+  open,
+  pause,
+  settled,
+  showSheet,
+  state,
+  storedWorks,
+  takeStep,
+  type,
+  violations,
+  watch,
+} from "./page";
 
 watch(test);
 test.use({
@@ -145,7 +158,7 @@ test("a page without marks is followed by clicks, rewound, kept, shared and embe
   await expect(block(page, 9)).not.toContainText("Creating");
   await settled(page);
   const fingerprint = (await state(page).getAttribute("data-fingerprint")) ?? "";
-  await expect.poll(() => page.evaluate(() => localStorage.getItem("swarmlab.works"))).not.toContain("cache");
+  await expect.poll(async () => (await storedWorks(page))[0]?.yaml).not.toContain("cache");
   await press(page, "Share");
   await expect(page.getByText("The link is in your clipboard.")).toBeVisible();
   for (const address of [`?embed${new URL(page.url()).hash}`, ""]) {
