@@ -105,9 +105,8 @@
   });
 
   /** An offer changes the swarm, so it never takes the place of another step under the pointer. */
-  let step = $derived(
-    aimedAt && nextStep.isOffer && nextStep.line && nextStep.line !== aimedAt.line ? playOn : nextStep,
-  );
+  let isHeld = $derived(aimedAt && nextStep.isOffer && nextStep.line && nextStep.line !== aimedAt.line);
+  let step = $derived(isHeld ? playOn : nextStep);
 
   const aim = () => (aimedAt = step);
   function lookAway(isAway: boolean) {
@@ -184,7 +183,7 @@
   >
     {step.label}
   </button>
-  <code class="muted" title={step.line}>{step.line}</code>
+  <code class="muted" title={step.line}>{isHeld ? t.narrator.held(nextStep.label) : step.line}</code>
 </div>
 
 <style>
