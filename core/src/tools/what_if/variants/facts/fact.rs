@@ -6,7 +6,6 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use super::harm::FactHarm;
-use super::sentence;
 use super::value::FactValue;
 use crate::base::time::briefly;
 use crate::run::cause::CauseChain;
@@ -193,25 +192,6 @@ impl OutcomeFact {
     /// Whether two facts are of one kind, and equally severe.
     pub(crate) fn is_like(&self, other: &Self) -> bool {
         self.harm == other.harm && self.shares_sentence_with(other)
-    }
-
-    /// Whether two facts have the same words, apart from their subjects and numbers. The words on an
-    /// outage do not say how it is judged, so no count of runs must depend on that.
-    pub(crate) fn reads_like(&self, other: &Self) -> bool {
-        let is_down_often = |fact: &Self| {
-            matches!(
-                fact.meaning,
-                FactValue::DownOften { .. } | FactValue::DownInLoop { .. }
-            )
-        };
-        let is_same_outage = self.topic == FactTopic::Outage
-            && self.exits_with_zero == other.exits_with_zero
-            && (self.meaning.is_same_kind(&other.meaning)
-                || (is_down_often(self) && is_down_often(other)));
-        let has_other_error = self.topic == FactTopic::Failed
-            && self.cause != other.cause
-            && sentence::how_tasks_fail(self) != sentence::how_tasks_fail(other);
-        is_same_outage || (self.shares_sentence_with(other) && !has_other_error)
     }
 
     /// Whether one sentence can state both facts, which may be about different services. A longer

@@ -159,7 +159,7 @@ pub(crate) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
 }
 
 /// Returns the words for the error of a fact on failed tasks.
-pub(crate) fn how_tasks_fail(fact: &OutcomeFact) -> Message {
+fn how_tasks_fail(fact: &OutcomeFact) -> Message {
     let mut how = fact.cause.clone().unwrap_or_else(|| compare::value(""));
     how.edit_texts(&shorten_error);
     how
@@ -276,4 +276,25 @@ fn on_failed_requests(facts: &[&OutcomeFact]) -> Message {
 /// Whether the program of a service has ended by itself, and left no harm behind.
 fn has_finished(fact: &OutcomeFact) -> bool {
     fact.exits_with_zero && fact.harm.is_none_or(|harm| !harm.is_lasting)
+}
+
+impl OutcomeFact {
+    /// Whether two facts have the same words, apart from their subjects and numbers. The words on an
+    /// outage do not say how it is judged, so no count of runs must depend on that.
+    pub(crate) fn reads_like(&self, other: &Self) -> bool {
+        let is_down_often = |fact: &Self| {
+            matches!(
+                fact.meaning,
+                FactValue::DownOften { .. } | FactValue::DownInLoop { .. }
+            )
+        };
+        let is_same_outage = self.topic == FactTopic::Outage
+            && self.exits_with_zero == other.exits_with_zero
+            && (self.meaning.is_same_kind(&other.meaning)
+                || (is_down_often(self) && is_down_often(other)));
+        let has_other_error = self.topic == FactTopic::Failed
+            && self.cause != other.cause
+            && how_tasks_fail(self) != how_tasks_fail(other);
+        is_same_outage || (self.shares_sentence_with(other) && !has_other_error)
+    }
 }
