@@ -6264,7 +6264,7 @@ export interface RunOutcome {
   runs: number;
   /** The seed of the first of these runs. Absent for the run with the scenario's own seed. */
   seed: number | null;
-  /** How bad `worst` is. Absent if nothing goes wrong. */
+  /** How bad `worst` is, at most. Absent if nothing goes wrong. */
   severity: FindingSeverity | null;
   /** What `worst` is about. Absent if nothing goes wrong. */
   topic: FactTopic | null;
