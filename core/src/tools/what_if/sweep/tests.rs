@@ -158,8 +158,8 @@ fn what_depends_on_the_values_is_a_table() {
               REPLICAS=4, 12 of 250 requests fail
                   12 went to a task that ran but did not listen yet
               REPLICAS=8, web ends with 6/8 replicas
-                  web has had 6/8 replicas available since 37.9s because web was updated at 10s (0s so far, and
-                    web.7 is pending with "no suitable node (insufficient resources on 3 nodes)")
+                  web has had 6/8 replicas available since 37.9s (0s so far, and web.7 is pending with "no
+                    suitable node (insufficient resources on 3 nodes)")
 
             No variant meets both expectations.
         "#]],
@@ -205,8 +205,8 @@ fn what_depends_on_the_values_is_a_table() {
               cluster.workers=1, REPLICAS=4, 9 of 250 requests fail
                   9 went to a task that ran but did not listen yet
               cluster.workers=1, REPLICAS=6, web ends with 4/6 replicas
-                  web has had 4/6 replicas available since 28.9s because web was updated at 10s (1.1s so far,
-                    and web.5 is pending with "no suitable node (insufficient resources on 2 nodes)")
+                  web has had 4/6 replicas available since 28.9s (1.1s so far, and web.5 is pending with "no
+                    suitable node (insufficient resources on 2 nodes)")
               cluster.workers=2, REPLICAS=4, 12 of 250 requests fail
                   12 went to a task that ran but did not listen yet
 
