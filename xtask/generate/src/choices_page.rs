@@ -1,5 +1,6 @@
 //! The reference page of all choices and races.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use swarmlab_core::internal::chance::{ChoiceKind, Race};
@@ -31,9 +32,6 @@ write such entries.
 
 `swarmlab run --show choices` prints the list that repeats a run under any seed. An entry cannot ask for what a real
 swarm never does: `node` only breaks a tie. The report names each entry that was not followed, and `--strict` fails for it.
-
-| choice | `of` | decides | write |
-|---|---|---|---|
 ";
 
 const RACES: &str = "
@@ -56,27 +54,53 @@ machine; yours may have others. The first outcome is the default.
 
 pub(super) fn text() -> String {
     let mut text = CHOICES.to_owned();
-    for kind in ChoiceKind::ALL {
-        let name = kind.as_str();
-        let subject = kind.subject_word().unwrap_or_default();
-        let what = kind.what();
-        let options = kind.options_text();
-        let _ = writeln!(text, "| `{name}` | {subject} | {what} | {options} |");
+    for (options, rows) in choice_tables() {
+        let _ = write!(
+            text,
+            "\nWrite {options}:\n\n| choice | `of` | decides |\n|---|---|---|\n{rows}"
+        );
     }
 
     text += RACES;
+    let mut described = BTreeSet::new();
     for race in Race::ALL {
-        text += &race_rows(race);
+        text += &race_rows(race, &mut described);
     }
     text
 }
 
-/// A row for each outcome of a race. Only the first has the name and the evidence.
-fn race_rows(race: &Race) -> String {
+/// Returns each way to write an option, with the rows of the choices that take it.
+fn choice_tables() -> Vec<(String, String)> {
+    let mut tables: Vec<(String, String)> = Vec::new();
+    for kind in ChoiceKind::ALL {
+        let name = kind.as_str();
+        let subject = kind.subject_word().unwrap_or_default();
+        let row = format!("| `{name}` | {subject} | {} |\n", kind.what());
+
+        let is_race = Race::ALL.iter().any(|race| race.kind.as_str() == name);
+        let options = if is_race {
+            "`is` with an outcome of the [race](#races)".to_owned()
+        } else {
+            kind.options_text()
+        };
+
+        match tables.iter_mut().find(|(known, _)| *known == options) {
+            Some((_, rows)) => rows.push_str(&row),
+            None => tables.push((options, row)),
+        }
+    }
+    tables
+}
+
+/// A row for each outcome of a race. Only the first has the name and the evidence, and a
+/// description that is among `described` is not repeated.
+fn race_rows(race: &Race, described: &mut BTreeSet<&'static str>) -> String {
     let mut rows = String::new();
     for (index, outcome) in race.outcomes.iter().enumerate() {
         let percent = race.percent(outcome);
-        let cells = format!("`{}` | {percent} % | {}", outcome.word, outcome.what);
+        let is_new = described.insert(outcome.what);
+        let what = if is_new { outcome.what } else { "as above" };
+        let cells = format!("`{}` | {percent} % | {what}", outcome.word);
         if index == 0 {
             let name = race.kind.as_str();
             let _ = writeln!(rows, "| `{name}` | {cells} | {} |", race.evidence);

@@ -11,11 +11,114 @@ const INTRODUCTION: &str = "\
 
 <!-- Written by `cargo xtask generate`. -->
 
-`swarmlab COMMAND --help` and the man pages say the same. [Verdicts](verdicts.md) explains what fails a command.
+`swarmlab COMMAND --help` and the man pages have these texts too, and further examples. [Verdicts](verdicts.md) explains what fails a command.
 ";
 
 /// An option is described once if so many commands have it.
 const SHARING_COMMANDS_MIN: usize = 3;
+
+/// The parts of the help that sum up other pages of the manual, which this page links instead.
+const SUMMARIES: &[Summary] = &[
+    Summary {
+        command: "run",
+        part: HelpPart::All,
+        links: "[Scenarios and events](../guides/scenarios.md), [Experiments](../guides/experiments.md) \
+                and [Changes](changes.md)",
+    },
+    Summary {
+        command: "shell",
+        part: HelpPart::Before("Type `help`"),
+        links: "[Shell](../guides/shell.md)",
+    },
+    Summary {
+        command: "serve",
+        part: HelpPart::All,
+        links: "[Serve](../guides/serve.md)",
+    },
+    Summary {
+        command: "playground",
+        part: HelpPart::Before("Browsers keep"),
+        links: "[Playground](../guides/playground.md)",
+    },
+    Summary {
+        command: "explain",
+        part: HelpPart::All,
+        links: "[What `explain` answers](scheduler.md#what-explain-answers)",
+    },
+    Summary {
+        command: "check",
+        part: HelpPart::Before("Exit codes"),
+        links: "[Check](../guides/check.md) and [Results](../guides/results.md)",
+    },
+    Summary {
+        command: "merge",
+        part: HelpPart::Before("Exit codes"),
+        links: "[Many runs](many-runs.md#shard-and-merge)",
+    },
+    Summary {
+        command: "lint",
+        part: HelpPart::Before("Exit codes"),
+        links: "[Lint](../guides/lint.md)",
+    },
+    Summary {
+        command: "plan",
+        part: HelpPart::Before("Examples"),
+        links: "[Plan](../guides/plan.md) and [Inputs](inputs.md#arguments)",
+    },
+    Summary {
+        command: "maintain",
+        part: HelpPart::Before("Exit codes"),
+        links: "[Maintain](../guides/maintain.md)",
+    },
+    Summary {
+        command: "size",
+        part: HelpPart::Before("Exit codes"),
+        links: "[Your stacks](../guides/your-stacks.md#how-many-nodes-do-i-need)",
+    },
+    Summary {
+        command: "import",
+        part: HelpPart::All,
+        links: "[Import](import.md)",
+    },
+    Summary {
+        command: "learn",
+        part: HelpPart::Before("In a lesson"),
+        links: "[Lessons](../guides/lessons.md)",
+    },
+    Summary {
+        command: "mark",
+        part: HelpPart::Before("The goals"),
+        links: "[Lessons](../guides/lessons.md#grade-a-class)",
+    },
+    Summary {
+        command: "example",
+        part: HelpPart::All,
+        links: "[Scenarios](../guides/scenarios.md#a-scenario-file)",
+    },
+];
+
+struct Summary {
+    command: &'static str,
+    part: HelpPart,
+    links: &'static str,
+}
+
+/// A part of the text below a command's options.
+enum HelpPart {
+    All,
+    /// From the start to these words.
+    Before(&'static str),
+}
+
+impl HelpPart {
+    /// Returns the rest of the help, or all of it if it has no such part.
+    fn remove_from<'a>(&self, help: &'a str) -> &'a str {
+        match self {
+            Self::All => "",
+            Self::Before(words) => help.find(words).map_or(help, |start| &help[start..]),
+        }
+    }
+}
 
 pub(crate) fn text() -> String {
     let mut program = swarmlab::command().disable_help_subcommand(true);
@@ -36,10 +139,15 @@ pub(crate) fn text() -> String {
     text.push_str("\nA command below names those of the following that it takes:\n");
     write_table(&mut text, shared.values().cloned());
 
+    let mut page = Page {
+        text,
+        shared,
+        first_commands: BTreeMap::new(),
+    };
     for command in program.get_subcommands() {
-        write_section(&mut text, command, command.get_name(), &shared);
+        page.write_section(command, command.get_name());
     }
-    text
+    page.text
 }
 
 /// The rows of the options that several commands describe alike, by their names.
@@ -68,40 +176,80 @@ fn own_arguments(command: &Command) -> impl Iterator<Item = &Arg> {
     arguments.filter(|it| !it.is_global_set() && !it.is_hide_set())
 }
 
-fn write_section(text: &mut String, command: &Command, name: &str, shared: &SharedRows) {
-    let usage = command.clone().render_usage().to_string();
-    let usage = usage.trim_start_matches("Usage: ");
-    let about = cell(command.get_about());
-    let _ = writeln!(text, "\n## {name}\n\n{about}.\n\n    {usage}");
+struct Page {
+    text: String,
+    shared: SharedRows,
+    /// The command under which each of the other rows was written.
+    first_commands: BTreeMap<String, String>,
+}
 
-    let mut own_rows = Vec::new();
-    let mut shared_names = Vec::new();
-    for argument in own_arguments(command) {
-        let row = row(argument);
-        match argument.get_long() {
-            Some(name) if shared.get(name) == Some(&row) => {
-                shared_names.push(format!("`--{name}`"));
-            }
-            _ => own_rows.push(row),
+impl Page {
+    fn write_section(&mut self, command: &Command, name: &str) {
+        let _ = writeln!(self.text, "\n## {name}");
+
+        // The table at the top has this sentence for all but the nested commands.
+        if name != command.get_name() {
+            let _ = writeln!(self.text, "\n{}.", cell(command.get_about()));
+        }
+
+        let usage = command.clone().render_usage().to_string();
+        let _ = writeln!(self.text, "\n    {}", usage.trim_start_matches("Usage: "));
+
+        self.write_arguments(command, name);
+        self.write_after_help(command, name);
+
+        for subcommand in command.get_subcommands() {
+            self.write_section(subcommand, &format!("{name} {}", subcommand.get_name()));
         }
     }
-    write_table(text, own_rows.into_iter());
-    if !shared_names.is_empty() {
-        let names = shared_names.join(", ");
-        let _ = writeln!(text, "\n[Shared options](#shared-options): {names}.");
+
+    /// Describes the arguments that are new on the page, and names the others.
+    fn write_arguments(&mut self, command: &Command, name: &str) {
+        let mut own_rows = Vec::new();
+        let mut shared_names = Vec::new();
+        let mut names_by_command: BTreeMap<String, Vec<String>> = BTreeMap::new();
+        for argument in own_arguments(command) {
+            let row = row(argument);
+            let long = argument.get_long();
+            let label = long.map_or_else(|| format!("`{argument}`"), |it| format!("`--{it}`"));
+
+            if long.and_then(|it| self.shared.get(it)) == Some(&row) {
+                shared_names.push(label);
+            } else if let Some(first) = self.first_commands.get(&row) {
+                let names = names_by_command.entry(first.clone()).or_default();
+                names.push(label);
+            } else {
+                self.first_commands.insert(row.clone(), name.to_owned());
+                own_rows.push(row);
+            }
+        }
+
+        write_table(&mut self.text, own_rows.into_iter());
+        for (first, names) in names_by_command {
+            let anchor = first.replace(' ', "-");
+            let names = names.join(", ");
+            let _ = writeln!(self.text, "\nAs for [`{first}`](#{anchor}): {names}.");
+        }
+        if !shared_names.is_empty() {
+            let names = shared_names.join(", ");
+            let _ = writeln!(self.text, "\n[Shared options](#shared-options): {names}.");
+        }
     }
 
-    if let Some(after_help) = command.get_after_long_help().or(command.get_after_help()) {
-        let _ = writeln!(
-            text,
-            "\n```text\n{}\n```",
-            after_help.to_string().trim_end()
-        );
-    }
+    fn write_after_help(&mut self, command: &Command, name: &str) {
+        let Some(help) = command.get_after_long_help().or(command.get_after_help()) else {
+            return;
+        };
+        let help = help.to_string();
 
-    for subcommand in command.get_subcommands() {
-        let name = format!("{name} {}", subcommand.get_name());
-        write_section(text, subcommand, &name, shared);
+        let mut shown = help.as_str();
+        if let Some(summary) = SUMMARIES.iter().find(|it| it.command == name) {
+            shown = summary.part.remove_from(shown);
+            let _ = writeln!(self.text, "\nSee {}.", summary.links);
+        }
+        if !shown.is_empty() {
+            let _ = writeln!(self.text, "\n```text\n{}\n```", shown.trim_end());
+        }
     }
 }
 

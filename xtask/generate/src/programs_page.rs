@@ -26,10 +26,18 @@ These work in the shell, in the steps of a scenario, and in the commands of cont
 const CONSOLE_INTRODUCTION: &str = "\
 ## In the shell and the playground
 
-The commands below work in the shell and the playground. The steps of a scenario can run only some of them: `docker`, `@NODE`, `drain`,
-`activate`, `ssh NODE COMMAND`, `systemctl`, `service`, and `reboot`. With the name of a node, `reboot` has to be the whole line.
-In a step, a failure such as `crash` is [a key](scenario.md#step) and not a command.
+The shell and the playground have the [events](../guides/scenarios.md#events), the [commands of a machine](shell.md#the-machine),
+[`docker compose`](shell.md#docker-compose), and the commands below.
+
+The steps of a scenario can run only `docker`, `@NODE`, `drain`, `activate`, `ssh NODE COMMAND`, `systemctl`, `service`, and
+`reboot`. With the name of a node, `reboot` has to be the whole line. In a step, a failure such as `crash` is [a key](scenario.md#step) and not a command.
 ";
+
+/// The commands that the links of the introduction explain.
+const EXPLAINED_ELSEWHERE: &str = "\
+    activate bad-release block-data crash drain freeze heal kill kill-engine partition push \
+    reboot recover start-registry stop-engine stop-registry thaw unhealthy update wipe \
+    docker-compose docker-machine ip jq scp service ssh systemctl";
 
 pub(super) fn text() -> String {
     let mut text = INTRODUCTION.to_owned();
@@ -43,11 +51,19 @@ pub(super) fn text() -> String {
     text
 }
 
-/// The first paragraph of the console's `help`, which lists its commands.
+/// The first paragraph of the console's `help`, which lists its commands, without those that
+/// another page explains.
 fn console_commands() -> String {
     let (scenario, _) = ParsedScenario::parse("cluster: {managers: 1}").expect("a valid scenario");
     let mut console =
         Console::start(scenario, Budget::RUN).expect("a cluster that can be simulated");
     let help = console.type_line("help").text;
-    help.split("\n\n").next().unwrap_or_default().to_owned()
+    let list = help.split("\n\n").next().unwrap_or_default();
+
+    let is_explained = |line: &str| {
+        let name = line.split_whitespace().next().unwrap_or_default();
+        EXPLAINED_ELSEWHERE.split(' ').any(|it| it == name)
+    };
+    let lines: Vec<&str> = list.lines().filter(|line| !is_explained(line)).collect();
+    lines.join("\n")
 }

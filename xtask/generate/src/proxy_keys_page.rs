@@ -51,8 +51,11 @@ pub(super) fn text() -> String {
     for table in TABLES {
         let _ = writeln!(text, "\n## {}\n", table.heading);
         let _ = writeln!(text, "| role | {} |\n|---|---|---|---|", table.columns);
-        for row in table.rows.lines() {
-            write_row(&mut text, row);
+
+        // The source breaks a long row into several lines.
+        let rows: Vec<Row<'_>> = table.rows.lines().map(Row::parse).collect();
+        for parts in rows.chunk_by(|left, right| left.head == right.head) {
+            write_row(&mut text, parts);
         }
     }
 
@@ -60,13 +63,29 @@ pub(super) fn text() -> String {
     text.replace("`-`", "")
 }
 
-fn write_row(text: &mut String, row: &str) {
-    let mut cells = row.splitn(4, ' ');
-    let mut next_cell = || cells.next().unwrap_or_default();
+struct Row<'a> {
+    /// The role, the scope and the shape.
+    head: [&'a str; 3],
+    keys: &'a str,
+}
 
-    let role = next_cell();
-    let scope = next_cell().replace(',', ", ");
-    let shape = next_cell();
-    let keys = next_cell().replace(' ', "`, `").replace('|', "\\|");
+impl<'a> Row<'a> {
+    fn parse(line: &'a str) -> Self {
+        let mut cells = line.splitn(4, ' ');
+        let mut next_cell = || cells.next().unwrap_or_default();
+
+        let head = [next_cell(), next_cell(), next_cell()];
+        let keys = next_cell();
+        Self { head, keys }
+    }
+}
+
+/// Writes rows with the same head as one.
+fn write_row(text: &mut String, parts: &[Row<'_>]) {
+    let [role, scope, shape] = parts[0].head;
+    let scope = scope.replace(',', ", ");
+
+    let keys: Vec<&str> = parts.iter().map(|part| part.keys).collect();
+    let keys = keys.join(" ").replace(' ', "`, `").replace('|', "\\|");
     let _ = writeln!(text, "| {role} | {scope} | `{shape}` | `{keys}` |");
 }

@@ -1,6 +1,6 @@
 //! The reference page of the scenario file, generated from its JSON Schema. Each mapping has a
-//! table of its keys and an example that uses all of them (`xtask/generate/examples`); other types
-//! have a short description.
+//! table of its keys, and some also an example that uses all of them
+//! (`xtask/generate/examples`); other types have a short description.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::fmt::Write as _;
@@ -16,11 +16,20 @@ const INTRODUCTION: &str = "\
 
 A scenario is one YAML file: a cluster, steps and expectations. With `scenario.schema.json`, editors
 can complete and check it. Keys that start with `x-` are ignored everywhere and can hold your own
-notes. Errors and warnings have codes, which `docs/reference/diagnostics.md` explains. Features that the
-simulator does not support yet are rejected with E0021.
+notes. Errors and warnings have codes, which [Diagnostics](diagnostics.md) explains.
 ";
 /// The path prefix of definitions in the schema.
 const DEFINITIONS: &str = "#/$defs/";
+/// The mappings whose examples are shown. With the whole file, they show the others in use.
+const WITH_EXAMPLE: [&str; 7] = [
+    "Client",
+    "Cluster",
+    "Expectation",
+    "FullTask",
+    "Image",
+    "Lesson",
+    "Node",
+];
 
 /// The text of the page.
 pub(super) fn text(schema: &Value) -> String {
@@ -39,7 +48,7 @@ pub(super) fn text(schema: &Value) -> String {
         let _ = writeln!(page.text, "\n## {name}");
         let definition = &schema["$defs"][&name];
         page.definition(definition);
-        if definition["properties"].is_object() {
+        if WITH_EXAMPLE.contains(&name.as_str()) {
             page.example(&name);
         }
     }
