@@ -11,114 +11,11 @@ const INTRODUCTION: &str = "\
 
 <!-- Written by `cargo xtask generate`. -->
 
-`swarmlab COMMAND --help` and the man pages have these texts too, and further examples. [Verdicts](verdicts.md) explains what fails a command.
+`swarmlab COMMAND --help` and the man pages say the same. [Verdicts](verdicts.md) explains what fails a command.
 ";
 
 /// An option is described once if so many commands have it.
 const SHARING_COMMANDS_MIN: usize = 3;
-
-/// The parts of the help that sum up other pages of the manual, which this page links instead.
-const SUMMARIES: &[Summary] = &[
-    Summary {
-        command: "run",
-        part: HelpPart::All,
-        links: "[Scenarios and events](../guides/scenarios.md), [Experiments](../guides/experiments.md) \
-                and [Changes](changes.md)",
-    },
-    Summary {
-        command: "shell",
-        part: HelpPart::Before("Type `help`"),
-        links: "[Shell](../guides/shell.md)",
-    },
-    Summary {
-        command: "serve",
-        part: HelpPart::All,
-        links: "[Serve](../guides/serve.md)",
-    },
-    Summary {
-        command: "playground",
-        part: HelpPart::Before("Browsers keep"),
-        links: "[Playground](../guides/playground.md)",
-    },
-    Summary {
-        command: "explain",
-        part: HelpPart::All,
-        links: "[What `explain` answers](scheduler.md#what-explain-answers)",
-    },
-    Summary {
-        command: "check",
-        part: HelpPart::Before("Exit codes"),
-        links: "[Check](../guides/check.md) and [Results](../guides/results.md)",
-    },
-    Summary {
-        command: "merge",
-        part: HelpPart::Before("Exit codes"),
-        links: "[Many runs](many-runs.md#shard-and-merge)",
-    },
-    Summary {
-        command: "lint",
-        part: HelpPart::Before("Exit codes"),
-        links: "[Lint](../guides/lint.md)",
-    },
-    Summary {
-        command: "plan",
-        part: HelpPart::Before("Examples"),
-        links: "[Plan](../guides/plan.md) and [Inputs](inputs.md#arguments)",
-    },
-    Summary {
-        command: "maintain",
-        part: HelpPart::Before("Exit codes"),
-        links: "[Maintain](../guides/maintain.md)",
-    },
-    Summary {
-        command: "size",
-        part: HelpPart::Before("Exit codes"),
-        links: "[Your stacks](../guides/your-stacks.md#how-many-nodes-do-i-need)",
-    },
-    Summary {
-        command: "import",
-        part: HelpPart::All,
-        links: "[Import](import.md)",
-    },
-    Summary {
-        command: "learn",
-        part: HelpPart::Before("In a lesson"),
-        links: "[Lessons](../guides/lessons.md)",
-    },
-    Summary {
-        command: "mark",
-        part: HelpPart::Before("The goals"),
-        links: "[Lessons](../guides/lessons.md#grade-a-class)",
-    },
-    Summary {
-        command: "example",
-        part: HelpPart::All,
-        links: "[Scenarios](../guides/scenarios.md#a-scenario-file)",
-    },
-];
-
-struct Summary {
-    command: &'static str,
-    part: HelpPart,
-    links: &'static str,
-}
-
-/// A part of the text below a command's options.
-enum HelpPart {
-    All,
-    /// From the start to these words.
-    Before(&'static str),
-}
-
-impl HelpPart {
-    /// Returns the rest of the help, or all of it if it has no such part.
-    fn remove_from<'a>(&self, help: &'a str) -> &'a str {
-        match self {
-            Self::All => "",
-            Self::Before(words) => help.find(words).map_or(help, |start| &help[start..]),
-        }
-    }
-}
 
 pub(crate) fn text() -> String {
     let mut program = swarmlab::command().disable_help_subcommand(true);
@@ -196,7 +93,10 @@ impl Page {
         let _ = writeln!(self.text, "\n    {}", usage.trim_start_matches("Usage: "));
 
         self.write_arguments(command, name);
-        self.write_after_help(command, name);
+        if let Some(help) = command.get_after_long_help().or(command.get_after_help()) {
+            let help = help.to_string();
+            let _ = writeln!(self.text, "\n```text\n{}\n```", help.trim_end());
+        }
 
         for subcommand in command.get_subcommands() {
             self.write_section(subcommand, &format!("{name} {}", subcommand.get_name()));
@@ -233,22 +133,6 @@ impl Page {
         if !shared_names.is_empty() {
             let names = shared_names.join(", ");
             let _ = writeln!(self.text, "\n[Shared options](#shared-options): {names}.");
-        }
-    }
-
-    fn write_after_help(&mut self, command: &Command, name: &str) {
-        let Some(help) = command.get_after_long_help().or(command.get_after_help()) else {
-            return;
-        };
-        let help = help.to_string();
-
-        let mut shown = help.as_str();
-        if let Some(summary) = SUMMARIES.iter().find(|it| it.command == name) {
-            shown = summary.part.remove_from(shown);
-            let _ = writeln!(self.text, "\nSee {}.", summary.links);
-        }
-        if !shown.is_empty() {
-            let _ = writeln!(self.text, "\n```text\n{}\n```", shown.trim_end());
         }
     }
 }
