@@ -1,6 +1,7 @@
 //! The log of causes, sorted by task, by node and by service.
 
 use std::ops::Range;
+use std::sync::{Arc, OnceLock};
 
 use crate::base::collections::{BTreeMap, FlatMap};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
@@ -297,7 +298,9 @@ pub(crate) struct SwarmCauseIndex<'s> {
     pub(crate) nodes: FlatMap<NodeId, NodeCauseIndex<'s>>,
     pub(crate) services: FlatMap<ServiceId, ServiceCauseIndex<'s>>,
     pub(crate) leader_gaps: Vec<LeaderGap<'s>>,
-    pub(crate) names: FlatMap<ServiceId, std::sync::Arc<str>>,
+    pub(crate) names: FlatMap<ServiceId, Arc<str>>,
+    /// The services that have had each name, oldest first. Only questions about data need it.
+    namesakes: OnceLock<FlatMap<Arc<str>, Vec<ServiceId>>>,
 }
 
 impl<'s> SwarmCauseIndex<'s> {
@@ -311,6 +314,7 @@ impl<'s> SwarmCauseIndex<'s> {
             services: index_services(swarm),
             leader_gaps: leader_gaps(swarm),
             names: services.map(|(id, it)| (id, it.name.clone())).collect(),
+            namesakes: OnceLock::new(),
         }
     }
 
@@ -327,12 +331,8 @@ impl<'s> SwarmCauseIndex<'s> {
         &self,
         service: ServiceId,
     ) -> FlatMap<SlotKey, Vec<&TaskLifecycle<'s>>> {
-        let name = self.service_name(Some(service));
-        let namesakes = self
-            .names
-            .iter()
-            .filter(|(_, other_name)| ***other_name == *name)
-            .filter_map(|(id, _)| self.services.get(id));
+        let ids = self.namesakes(service).iter();
+        let namesakes = ids.filter_map(|id| self.services.get(id));
 
         let mut slots = FlatMap::<_, Vec<_>>::new();
         for (&slot, tasks) in namesakes.flat_map(|it| &it.slots) {
@@ -342,6 +342,20 @@ impl<'s> SwarmCauseIndex<'s> {
                 .extend(tasks.iter().filter(|it| it.ran_at().is_some()));
         }
         slots
+    }
+
+    /// Returns the services that have had the name of a service, with that one.
+    fn namesakes(&self, service: ServiceId) -> &[ServiceId] {
+        let ids_by_name = self.namesakes.get_or_init(|| {
+            let mut ids_by_name = FlatMap::<_, Vec<_>>::new();
+            for (&id, name) in &self.names {
+                ids_by_name.entry(name.clone()).or_default().push(id);
+            }
+            ids_by_name
+        });
+
+        let ids = self.names.get(&service).and_then(|it| ids_by_name.get(it));
+        ids.map_or(&[], Vec::as_slice)
     }
 
     /// Returns the periods in which failures or commands impaired a node, oldest first.
