@@ -161,6 +161,10 @@ pub(crate) fn image_mistakes(service: &str, container: &ContainerSpec) -> Vec<Me
     {
         mistakes.push(tip::data_moved(service, &name, &stale.moved.to));
     }
+    if let Some(variable) = WellKnownImage::of(&name).and_then(|it| it.dangling_variable(container))
+    {
+        mistakes.push(tip::lacks_secret(service, &name, variable));
+    }
     if let Some(program) = lacked_program(container) {
         mistakes.push(tip::lacks_program(service, &name, program));
     }

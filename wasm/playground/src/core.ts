@@ -3240,6 +3240,9 @@ export interface MessageArgs {
   /** A database has its volume where earlier versions wanted it.
    * @example {service} runs {image}, which exits unless its volume is at {path} */
   "tip.data_moved": { service: string; image: string; path: string };
+  /** A variable names the file of a secret that the service does not have.
+   * @example {service} runs {image}, which exits because the service lacks the secret that {variable} names */
+  "tip.lacks_secret": { service: string; image: string; variable: string };
   /** A health check cannot run.
    * @example {service} runs {image}, which has no {program} for its health check */
   "tip.lacks_program": { service: string; image: string; program: string };

@@ -15,7 +15,7 @@ const GATES: [&str; 4] = [
 ];
 const PINNED: &str = "placement: {constraints: [node.hostname==worker1]}";
 const POSTGRES: &str = "image: 'postgres:16', volumes: ['data:/var/lib/postgresql/data']";
-const PASSWORD: &str = "environment: {POSTGRES_PASSWORD_FILE: /run/secrets/key}";
+const PASSWORD: &str = "environment: {POSTGRES_PASSWORD_FILE: /key}";
 
 fn stack_file(services: &str) -> String {
     format!("services: {{{services}}}\nvolumes: {{data: {{}}}}\n")
@@ -459,7 +459,7 @@ fn the_patch_of_a_check_has_the_fixes_of_lint_and_those_for_failures() {
     ports: ['80:80']
   db:
     image: postgres:16
-    environment: {POSTGRES_PASSWORD_FILE: /run/secrets/key}
+    environment: {POSTGRES_PASSWORD_FILE: /key}
     volumes: ['data:/var/lib/postgresql/data']
 volumes: {data: {}}
 ";

@@ -269,6 +269,27 @@ fn only_the_mount_that_holds_the_data_counts() {
 }
 
 #[test]
+fn a_database_needs_the_secret_that_its_variable_names() {
+    for (secrets, mistake) in [
+        ("[pw]", ""),
+        ("[{source: other, target: pw}]", ""),
+        ("[{source: other, target: /run/secrets/pw}]", ""),
+        ("[other]", "exits a"),
+        ("[{source: pw, target: renamed}]", "exits a"),
+        ("[]", "exits a"),
+    ] {
+        let text = format!(
+            "services: {{a: {{image: 'mysql:8.4', volumes: ['/nfs/a:/var/lib/mysql'], secrets: {secrets}, \
+             environment: [MYSQL_ROOT_PASSWORD_FILE=/run/secrets/pw]}}}}\n\
+             secrets: {{pw: {{external: true}}, other: {{external: true}}}}"
+        );
+        let project = Project::of(&[("s.yml", &text)]);
+
+        assert_eq!(mistakes(&project, "lint"), mistake, "{text}");
+    }
+}
+
+#[test]
 fn a_route_is_dead_if_none_of_the_alternative_proxies_serves_it() {
     let live = format!("{PROXY}{ON_MANAGERS}");
     let staging = live.replace("entrypoints.web", "entrypoints.test");

@@ -129,7 +129,7 @@ fn well_known_images_behave_as_the_real_ones() {
     let typed = "\
 docker swarm init
 docker service create -d --name db postgres:16
-docker service create -d --name kept -e POSTGRES_PASSWORD_FILE=/run/secrets/pw postgres:16
+docker service create -d --name kept -e POSTGRES_PASSWORD_FILE=/pw postgres:16
 docker service create -d --name web ngnix
 docker service create -d --name charts -p 80:80 grafana/grafana
 docker service create -d --name search -p 9200:9200 elasticsearch:2

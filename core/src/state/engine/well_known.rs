@@ -190,19 +190,24 @@ pub(crate) struct WellKnownImage {
     running: Option<Image>,
     /// How a container behaves without any of the variables in `needs`.
     without_variable: Image,
+    /// How a container behaves if such a variable names a secret that it does not have.
+    without_secret: Image,
     /// How a container behaves with a mount where earlier versions kept their data.
     with_stale_mount: Image,
 }
 
 impl WellKnownImage {
     /// Builds an image from its entry in the file, with the variants that fail for a missing
-    /// variable and for data that is mounted at an outdated path.
+    /// variable or secret, and for data that is mounted at an outdated path.
     fn new(name: &'static str, file: &'static WellKnownFile) -> Self {
         let typical = file.typical.as_ref();
         let running = typical.map(|it| it.running_image(file.port));
 
         let refusal = typical.map(TypicalFile::refusal_lines).unwrap_or_default();
         let without_variable = failing_image(refusal, running.as_ref());
+
+        let read_error = "docker-entrypoint.sh: No such file or directory".to_owned();
+        let without_secret = failing_image(vec![read_error], running.as_ref());
 
         let mount_error = file
             .moved
@@ -227,6 +232,7 @@ impl WellKnownImage {
             needs: typical.map_or(&[], |it| &it.needs),
             running,
             without_variable,
+            without_secret,
             with_stale_mount,
         }
     }
@@ -399,11 +405,29 @@ impl WellKnownImage {
         is_lacking.then_some(variable.as_str())
     }
 
+    /// The variable that names a secret which a container does not have. The entrypoint reads that
+    /// file at every start, also if the data directory is set up, and exits without it.
+    pub(crate) fn dangling_variable<'c>(&self, container: &'c ContainerSpec) -> Option<&'c str> {
+        if !self.starts_server(container) {
+            return None;
+        }
+
+        container.env.iter().find_map(|entry| {
+            let (name, path) = entry.split_once('=')?;
+            let stands_for = name.strip_suffix("_FILE")?;
+            let is_read = self.needs.iter().any(|it| it == stands_for);
+            (is_read && lacks_secret(container, path)).then_some(name)
+        })
+    }
+
     /// How a container typically behaves. Nothing is known of one with a command, a port or files
     /// of its own.
     pub(crate) fn typical(&self, container: &ContainerSpec) -> Option<&Image> {
         if self.lacking(container).is_some() {
             return Some(&self.without_variable);
+        }
+        if self.dangling_variable(container).is_some() {
+            return Some(&self.without_secret);
         }
         if let Some(StaleMount { is_certain, .. }) = self.stale_mount(container)
             && is_certain
@@ -423,6 +447,20 @@ impl WellKnownImage {
             None
         }
     }
+}
+
+/// Whether a path is in the folder of secrets, and no secret, config or mount can bring it.
+fn lacks_secret(container: &ContainerSpec, path: &str) -> bool {
+    let Some(name) = path.strip_prefix("/run/secrets/") else {
+        return false;
+    };
+
+    let is_file = |target: &str| target == name || target == path;
+    let holds_file = |mount: &Mount| path.starts_with(&mount.target);
+    let runtime = &container.runtime;
+    !runtime.secrets.iter().any(|it| is_file(&it.target))
+        && !runtime.configs.iter().any(|it| is_file(&it.target))
+        && !container.mounts.iter().any(holds_file)
 }
 
 /// Whether a start script may install a program in a container, or a mount may bring it.

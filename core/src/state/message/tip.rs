@@ -44,6 +44,8 @@ messages! {
     needs_variable(service: &str, image: &str, variable: &str) = "{service} runs {image}, which exits at its first start unless {variable} is set";
     /// A database has its volume where earlier versions wanted it.
     data_moved(service: &str, image: &str, path: &str) = "{service} runs {image}, which exits unless its volume is at {path}";
+    /// A variable names the file of a secret that the service does not have.
+    lacks_secret(service: &str, image: &str, variable: &str) = "{service} runs {image}, which exits because the service lacks the secret that {variable} names";
     /// A health check cannot run.
     lacks_program(service: &str, image: &str, program: &str) = "{service} runs {image}, which has no {program} for its health check";
     /// A service publishes other ports than the one of its image.

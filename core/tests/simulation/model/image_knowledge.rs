@@ -80,6 +80,24 @@ fn the_data_directory_goes_by_tag() {
 }
 
 #[test]
+fn a_database_exits_without_the_secret_that_it_names() {
+    let services = [
+        "/run/secrets/pw postgres:17",
+        "/run/secrets/pw --mount type=bind,src=/etc/pw,dst=/run/secrets postgres:17",
+        "/etc/pw postgres:17",
+    ]
+    .map(|it| format!("-e POSTGRES_PASSWORD_FILE={it}"));
+    let services = services.each_ref().map(String::as_str);
+    expect![[r#"
+        fails: -e POSTGRES_PASSWORD_FILE=/run/secrets/pw postgres:17
+        runs: -e POSTGRES_PASSWORD_FILE=/run/secrets/pw --mount type=bind,src=/etc/pw,dst=/run/secrets postgres:17
+        runs: -e POSTGRES_PASSWORD_FILE=/etc/pw postgres:17
+        runs: -e POSTGRES_PASSWORD_FILE=/run/secrets/pw postgres:17
+          ? well-known-image: it runs postgres:17, which exits because the service lacks the secret that POSTGRES_PASSWORD_FILE names
+    "#]].assert_eq(&(fates(true, &services) + &fates(false, &services[..1])));
+}
+
+#[test]
 fn a_file_that_may_exist_fails_no_task() {
     let services = [
         "--mount type=bind,src=/opt/a,dst=/a alpine sh /a",

@@ -348,6 +348,8 @@ export const ko: Wording<LaterCode> = {
   "tip.needs_variable": ({ service, image, variable }) =>
     `${service}: ${variable} 변수가 없으면 ${josa(image, "은/는")} 처음 시작할 때 종료됩니다`,
   "tip.data_moved": ({ service, image, path }) => `${service}: 볼륨이 ${path}에 없으면 ${image} 이미지는 종료됩니다`,
+  "tip.lacks_secret": ({ service, image, variable }) =>
+    `${service}: ${variable} 변수가 가리키는 시크릿이 서비스에 없어서 ${image} 이미지는 종료됩니다`,
   "tip.lacks_program": ({ service, image, program }) =>
     `${service}: ${image} 이미지에는 헬스 체크에 필요한 ${program} 명령이 없습니다`,
   "tip.other_port": ({ service, image, port }) =>

@@ -156,7 +156,7 @@ findings! {
     NoHealthCheck "no-health-check", Service, Low..=Low, finding::add_health_check;
     /// A manager runs tasks.
     BusyManagers "busy-managers", Node, Low..=Low;
-    /// A well-known image lacks a variable or the program of its health check, or its data is mounted in the wrong place or is of another version.
+    /// A well-known image lacks a variable, the secret with its password or the program of its health check, or its data is mounted in the wrong place or is of another version.
     Exits "exits", Service, High..=High;
     /// Two containers of a well-known database can have the same data directory.
     SharedData "shared-data", Service, High..=High, finding::own_volume;
