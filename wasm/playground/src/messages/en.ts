@@ -207,7 +207,6 @@ export const en = {
     next: "Go on",
     again: "Watch again",
     nextQuestion: "Next question",
-    held: (step: string) => `Move off the button for the next step: ${step}`,
     through: "Play through",
     runBlock: (number: number) => `Go on with block ${number}`,
     choose: (value: string) => `Go on with ${value}`,

@@ -287,7 +287,6 @@ export const ko: Messages = {
     next: "계속",
     again: "다시 보기",
     nextQuestion: "다음 질문",
-    held: (step) => `버튼에서 벗어나면 다음 단계가 나옵니다: ${step}`,
     through: "멈추지 않기",
     runBlock: (number) => `블록 ${number} 진행`,
     choose: (value) => `${value} 선택 후 진행`,

@@ -1,5 +1,7 @@
 <script lang="ts">
   /** The main button, which takes the next step, and the way back. */
+  import { tick } from "svelte";
+  import { Aim } from "./aim.svelte";
   import { frame, type Step } from "../frame/state.svelte";
   import { perform } from "../build/actions";
   import { isFigure, preferences } from "../frame/preferences.svelte";
@@ -64,8 +66,6 @@
   }
 
   const playOn: Step = { label: t.narrator.next, act: () => player.clock.goOn() };
-  /** The step that the pointer has come for, while it is still on the button. */
-  let aimedAt = $state.raw<Step | null>(null);
 
   let nextStep = $derived.by((): Step => {
     if (frame.cue) return frame.cue.step;
@@ -104,23 +104,28 @@
     return again;
   });
 
-  /** An offer changes the swarm, so it never takes the place of another step under the pointer. */
-  let isHeld = $derived(aimedAt && nextStep.isOffer && nextStep.line && nextStep.line !== aimedAt.line);
-  let step = $derived(isHeld ? playOn : nextStep);
+  const aim = new Aim(() => nextStep.label, playOn.label);
+  /** What the large button shows. Of a step that is over, only the label stays under the pointer. */
+  let largeStep = $derived.by((): Step => {
+    if (aim.heldLabel === null) return nextStep;
+    return { ...playOn, label: aim.heldLabel, isDisabled: aim.heldLabel !== playOn.label || player.isLesson };
+  });
 
-  const aim = () => (aimedAt = step);
-  function lookAway(isAway: boolean) {
-    if (isAway) aimedAt = null;
-  }
-
-  async function act() {
+  async function takeNextStep() {
     // The core may still be looking for the repair that has to come before the next block.
     if (reader && !reader.isBusy && player.clock.typing > 0) await player.inTurn(async () => undefined);
-    step.act();
+    nextStep.act();
+  }
+
+  async function pressSmallButton() {
+    aim.release();
+    await tick();
+    button?.focus();
+    await takeNextStep();
   }
 
   export function goOn() {
-    if (!step.isOffer) void act();
+    if (!nextStep.isOffer) void takeNextStep();
     else if (!experiment?.isRecalling) player.clock.goOn();
   }
 
@@ -148,10 +153,7 @@
   });
 </script>
 
-<!-- A finger leaves the button after each tap, and has moved on only when it touches something else. -->
-<svelte:window onpointerdown={({ target }) => lookAway(target !== button)} />
-
-<div class="steps">
+<div class="steps" role="group" onpointerleave={(event) => aim.leave(event)}>
   {#if !isFigure}
     <button
       class="outlined drawer"
@@ -171,19 +173,31 @@
   </button>
   <!-- One button for all steps keeps the focus. -->
   <button
-    class="primary"
-    class:long={step.label.length > SHORT_LABEL_LENGTH}
+    class="large {aim.heldLabel === null ? 'primary' : 'outlined'}"
+    class:long={largeStep.label.length > SHORT_LABEL_LENGTH}
     bind:this={button}
-    disabled={step.isDisabled}
-    onclick={act}
-    onpointerenter={aim}
-    onpointerdown={aim}
-    onpointerleave={({ pointerType }) => lookAway(pointerType !== "touch")}
-    aria-keyshortcuts={step.isOffer ? undefined : "ArrowRight"}
+    disabled={largeStep.isDisabled}
+    onclick={() => (aim.heldLabel === null ? takeNextStep() : largeStep.act())}
+    onpointerenter={(event) => aim.restOnLarge(event)}
+    onpointerdown={(event) => aim.restOnLarge(event)}
+    onpointerleave={(event) => aim.heldLabel === null && aim.leave(event)}
+    aria-keyshortcuts={largeStep.isOffer ? undefined : "ArrowRight"}
   >
-    {step.label}
+    {largeStep.label}
   </button>
-  <code class="muted" title={step.line}>{isHeld ? t.narrator.held(nextStep.label) : step.line}</code>
+  {#if aim.heldLabel === null}
+    <code class="muted" title={nextStep.line}>{nextStep.line}</code>
+  {:else}
+    <button
+      class="small primary"
+      title={nextStep.line}
+      disabled={nextStep.isDisabled}
+      onclick={pressSmallButton}
+      onpointerenter={() => aim.restOnSmall()}
+    >
+      {nextStep.label}
+    </button>
+  {/if}
 </div>
 
 <style>
@@ -201,7 +215,7 @@
     font-size: 1.07rem;
     line-height: 1.15;
   }
-  .primary {
+  .large {
     font-size: 1.2rem;
     font-weight: 700;
   }
@@ -210,6 +224,14 @@
   }
   .long {
     font-size: 1rem;
+  }
+  .small {
+    grid-column: 2;
+    min-height: 0;
+    margin: 3px 0 1px;
+    font-size: 0.93rem;
+    font-weight: 700;
+    line-height: 1;
   }
   code {
     grid-column: 1 / -1;
@@ -227,6 +249,7 @@
   }
   @media (max-width: 699.9px) {
     .steps {
+      position: relative;
       display: flex;
       width: auto;
       height: 44px;
@@ -236,8 +259,13 @@
       display: block;
       width: 19%;
     }
-    .primary {
+    .large {
       flex: 1;
+    }
+    .small {
+      position: absolute;
+      inset: 0 calc(62% - 8px) 0 0;
+      margin: 0;
     }
     code {
       display: none;
