@@ -130,7 +130,8 @@
   }
 
   async function handIn() {
-    const session = player.sim.ask("session", course.moment);
+    // The lines of another tab may still be on their way into this swarm.
+    const session = player.inTurn(() => player.sim.ask("session", course.moment));
     const { saveScenario } = await import("../works/placeholders");
     await saveScenario(`${lesson?.name || "lesson"}.yaml`, await session, player);
   }
