@@ -53,6 +53,7 @@ export function combinedEntry(entries: Entered[], at: number, yaml: string): Ent
   return {
     answer: { ...first, from, to, content: yaml },
     isStep: entries.some((entry) => entry.isStep),
+    isChange: entries.some((entry) => entry.isChange),
     now: Math.max(...entries.map((entry) => entry.now)),
   };
 }

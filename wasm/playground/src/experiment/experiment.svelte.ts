@@ -500,13 +500,13 @@ export class Experiment {
 
     if (line === "undo" || line === "redo") {
       await this.#undoOrRedo(line);
-      return { answer: emptyAnswer(at), isStep: false, now: this.lead.now };
+      return { answer: emptyAnswer(at), isStep: false, isChange: false, now: this.lead.now };
     }
 
     if (await this.#wouldReplaceLines(at, line)) await this.#reopenColumns();
     const entries = await this.#inEachSwarm(
       (swarm) => swarm.terminal.enter(line, at, true),
-      ({ isStep }) => isStep || /^seed\s/.test(line),
+      ({ isStep, isChange }) => (isStep && isChange) || /^seed\s/.test(line),
     );
     if (entries.some(isWorthReading)) frame.openConsole();
 

@@ -173,9 +173,10 @@ export class Clock {
     this.isPlaying = true;
   }
 
-  /** Plays up to a moment, as fast as that takes at most so many seconds. */
+  /** Plays up to a moment, as fast as that takes at most so many seconds. A haste that is under way ends first. */
   playUntil(at: number, seconds: number) {
-    this.speed = speedFor(at - this.now, seconds);
+    if (this.#haste) this.#haste.speed = speedFor(at - this.#haste.until, seconds);
+    else this.speed = speedFor(at - this.now, seconds);
     this.stopAt = at;
     this.isPlaying = at > this.now;
   }

@@ -16,15 +16,16 @@ export type Returns = Partial<Record<"undo" | "redo", number>>;
 
 export class History {
   lines: Standing[] = [];
+  /** The core's number for the present state. */
+  revision = 0;
 
-  /** The core's number for the present state, and the lines of each state that undo and redo can lead to. */
-  #revision = 0;
+  /** The lines of each state that undo and redo can lead to. */
   #linesByRevision: Standing[][] = [[]];
   /** The last rewind and the last undo of one, each with the revision that it has led to. */
   #lastReturns: Partial<Record<keyof Returns, { place: number; revision: number }>> = {};
 
   get returns(): Returns {
-    const due = Object.entries(this.#lastReturns).filter(([, { revision }]) => revision === this.#revision);
+    const due = Object.entries(this.#lastReturns).filter(([, { revision }]) => revision === this.revision);
     return Object.fromEntries(due.map(([word, { place }]) => [word, place]));
   }
 
@@ -32,7 +33,7 @@ export class History {
   noteReturn(log: Log, place: number) {
     const targetOf = (entry: Log[number] | undefined) => log[entry?.returnsTo ?? -1];
     const target = targetOf(log[place]);
-    const reached = { place, revision: this.#revision };
+    const reached = { place, revision: this.revision };
 
     if (target?.returnsTo === undefined) this.#lastReturns = { undo: reached };
     else if (targetOf(target)?.returnsTo === undefined) this.#lastReturns.redo = reached;
@@ -41,7 +42,7 @@ export class History {
   /** Notes a line that has led to a revision. The run no longer has the lines that began after `keepsUntil`. */
   note(line: Standing, revision: number, keepsUntil: number) {
     const states = this.#linesByRevision;
-    const returnedTo = revision === this.#revision ? undefined : states[revision];
+    const returnedTo = revision === this.revision ? undefined : states[revision];
 
     // A new change ends what could be redone.
     if (revision >= states.length) delete this.#lastReturns.redo;
@@ -55,7 +56,7 @@ export class History {
       this.lines = [...kept, line];
       states[revision] = this.lines;
     }
-    this.#revision = revision;
+    this.revision = revision;
   }
 }
 

@@ -46,6 +46,8 @@ export interface Entered {
   answer: Answer;
   /** Whether it has become a step of the run. */
   isStep: boolean;
+  /** Whether it is more than a look, and so a step of undo. */
+  isChange: boolean;
   /** The moment at which it has left the swarm. */
   now: number;
 }
@@ -162,8 +164,7 @@ export class Terminal {
     const present = waits ? Math.max(clock.now, clock.returnsAt) : clock.now;
     const at = Math.max(wanted ?? present, clock.queuedUntil);
     const hasWaited = at > clock.now && !player.experiment;
-    // A lesson judges each line at once, and so skips the wait.
-    const playsWait = hasWaited && !player.isLesson && !isMove(line);
+    const playsWait = hasWaited && !isMove(line);
 
     // Nothing is awaited between noting the line and moving the clock: a lesson must see both at once.
     const { answer, isStep, now } = player.experiment
@@ -201,6 +202,7 @@ export class Terminal {
 
   #show(line: string, at: number, isWatched: boolean, result: LineResult): Entered {
     const { answer, isTraced, isFromCopy, frame } = result;
+    const isChange = result.effect.revision !== this.#history.revision;
     const isStep = this.#note(line, at, this.log.length, result);
     this.#append({ at, to: answer.to, line, undoCount: frame.undoCount, ...(isWatched && { isWatched }) }, isStep);
 
@@ -211,7 +213,7 @@ export class Terminal {
     if (isTraced || answer.from !== answer.to) this.#player.changeAfter(at);
     if (!isStep) this.#player.show(frame, "jump");
     this.refreshFiles(3 * FILES_MS);
-    return { answer, isStep, now: frame.now };
+    return { answer, isStep, isChange, now: frame.now };
   }
 
   /** Notes a line for a place of the log, with its answer. Returns whether it has become a step of the run. */

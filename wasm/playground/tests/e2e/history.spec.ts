@@ -222,6 +222,16 @@ test("the changes of an experiment are undone and redone after a reload", async 
   await expect(script).toContainText("drain swarm-manager");
 });
 
+test("a look in an experiment is no change, and keeps what can be redone", async ({ page }) => {
+  await askWhatIf(page, "swarm-worker1 fails: now");
+  await addEvent(page, "44", "swarm-worker2");
+  await header(page, "Undo").click();
+  await idle(page);
+  await type(page, "docker node ls");
+  await header(page, "Redo").click();
+  await expect(page.locator(".script ol")).toContainText("drain swarm-worker2");
+});
+
 test("the browser asks before it drops an event that is still being added", async ({ page }) => {
   await askWhatIf(page, "swarm-worker1 fails: now");
   await button(page, "+ Event").click();

@@ -5,10 +5,11 @@
  * `PROPTEST_RNG_SEED` chooses other sequences, and `SEQUENCES` their number.
  */
 import { expect, test, type Page } from "@playwright/test";
+import { readFileSync } from "node:fs";
 import { dice } from "../dice";
 import { drop, finish } from "./bring";
 import { viewAt } from "./core";
-import { idle, open, pause, saved, seek, settled, state, storedWorks, type, watch } from "./page";
+import { choose, idle, open, pause, saved, seek, settled, state, storedWorks, type, watch } from "./page";
 import { askProgram } from "./program";
 
 watch(test);
@@ -247,6 +248,163 @@ for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCE_COUNT; seed += 1) {
       expect(stored, story.join(", ")).toEqual([namesIn(model)]);
       await expect(page.locator(".services strong")).toHaveText(model.items.map(({ name }) => name ?? ""));
       await expect(page.getByRole("button", { name: "Run again" })).toHaveCount(doneBlocks().length);
+    }
+  });
+}
+
+/** The lesson asks for two replicas. The number in the name of an item says how many its line asks for. */
+const replicasOf = (name: string) => (Number(name.slice("item".length)) % 2) + 1;
+
+async function downloadHandIn(page: Page): Promise<string> {
+  const download = page.waitForEvent("download");
+  await page.getByRole("button", { name: "Save what I typed" }).click();
+  return readFileSync(await (await download).path(), "utf8");
+}
+
+async function expectHandIn(page: Page, model: Model, story: string) {
+  let handIn = "";
+  // The browser tells the other tab of a stored line a moment later.
+  await expect(async () => {
+    handIn = await downloadHandIn(page);
+    expect(namesInFile(handIn), story).toBe(namesIn(model));
+  }).toPass({ timeout: 15_000 });
+
+  const lastName = model.items.at(-1)?.name;
+  const isSolved = lastName !== undefined && replicasOf(lastName) === 2;
+  await expect(page.locator(".verdict"), story).toContainText(isSolved ? "✓ Solved" : "Not solved yet");
+
+  const [marks] = askProgram<{ goals: { state: string }[] }[]>("mark hand-in.yaml", { "hand-in.yaml": handIn });
+  const isMarkedSolved = marks?.goals.every((goal) => goal.state === "reached");
+  expect(isMarkedSolved, story).toBe(isSolved);
+}
+
+for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCE_COUNT; seed += 1) {
+  test(`a lesson keeps its lines, and is solved exactly if its hand-in is (${seed})`, async ({ page, context }) => {
+    const roll = dice(seed);
+    const story: string[] = [];
+    const tabs = [page];
+    let model: Model = { items: [], undo: [], redo: [] };
+    let itemCount = 0;
+
+    async function scale(tab: Page, flags: string): Promise<string> {
+      itemCount += 1 + roll(2);
+      const name = `item${itemCount}`;
+      await type(tab, `docker service update ${flags} --replicas ${replicasOf(name)} --label-add ${name}=1 web`);
+      return name;
+    }
+
+    const deeds: Record<string, (tab: Page, second: number) => Promise<void>> = {
+      async change(tab, second) {
+        model = changed(model, second, await scale(tab, "--detach"));
+      },
+      async typeAhead(tab, second) {
+        model = changed(model, second, await scale(tab, "--quiet"));
+        await pause(tab);
+        model = appended(model, second, await scale(tab, "--detach"));
+      },
+      async look(tab) {
+        await type(tab, "docker node ls");
+      },
+      async undo(tab) {
+        // The service itself stays.
+        if (model.undo.length === 0) return;
+        await type(tab, "undo");
+        model = undone(model);
+      },
+      async redo(tab) {
+        await type(tab, "redo");
+        model = redone(model);
+      },
+      async reload(tab) {
+        await tab.reload();
+        await settled(tab);
+      },
+      async openTab() {
+        await tabs[1]?.close();
+        tabs[1] = await context.newPage();
+        await open(tabs[1], "#lesson=first-service");
+      },
+    };
+    const weighted = ["change", "undo", ...Object.keys(deeds)];
+
+    await open(page, "#lesson=first-service");
+    await type(page, "docker service create --detach --name web nginx");
+    for (let step = 0; step < STEP_COUNT / 2; step += 1) {
+      const place = roll(tabs.length);
+      const deed = weighted[roll(weighted.length)] as string;
+      const second = GAP_SECONDS * (1 + roll(4));
+      story.push(`tab ${place + 1} at ${second}s: ${deed}`);
+
+      const tab = tabs[place] as Page;
+      await tab.bringToFront();
+      await pause(tab);
+      await seek(tab, second);
+      await deeds[deed]?.(tab, second);
+      for (const each of tabs) {
+        await each.bringToFront();
+        await saved(each);
+        await expectHandIn(each, model, story.join("\n"));
+      }
+    }
+  });
+}
+
+/** An experiment inserts a change, and keeps the later ones. */
+function inserted({ items, undo }: Model, second: number, name: string): Model {
+  return { items: [...items, { second, name }].sort((a, b) => a.second - b.second), undo: [...undo, items], redo: [] };
+}
+
+for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCE_COUNT; seed += 1) {
+  test(`an experiment keeps its events, and every variant plays them (${seed})`, async ({ page }) => {
+    const roll = dice(seed);
+    const story: string[] = [];
+    const freeSeconds = Array.from({ length: STEP_COUNT }, (_, index) => 12 + index);
+    let model: Model = { items: [], undo: [], redo: [] };
+
+    const deeds: Record<string, (second: number) => Promise<void>> = {
+      async change(second) {
+        await type(page, `docker service create -d --name item${second} nginx`);
+        model = inserted(model, second, `item${second}`);
+      },
+      async look() {
+        await type(page, "docker node ls");
+      },
+      async undo() {
+        // The question itself stays.
+        if (model.undo.length === 0) return;
+        await type(page, "undo");
+        model = undone(model);
+      },
+      async redo() {
+        await type(page, "redo");
+        model = redone(model);
+      },
+      async reload() {
+        await page.reload();
+      },
+    };
+    const weighted = ["change", "change", "undo", ...Object.keys(deeds)];
+
+    await open(page, "#playground@10");
+    await pause(page);
+    await choose(page, "What to do with swarm-worker1", "What if…", "swarm-worker1 fails: now");
+    for (let step = 0; step < STEP_COUNT / 2; step += 1) {
+      const deed = step === 0 ? "change" : (weighted[roll(weighted.length)] as string);
+      const [second = 0] = freeSeconds.splice(roll(freeSeconds.length), 1);
+      story.push(`at ${second}s: ${deed}`);
+
+      await pause(page);
+      await seek(page, second);
+      await deeds[deed]?.(second);
+      await finish(page);
+      await saved(page);
+
+      const stored = (await storedWorks(page)).map(({ yaml }) => namesInFile(yaml));
+      expect(stored, story.join("\n")).toEqual([namesIn(model)]);
+      for (const column of await page.locator(".column").all()) {
+        const running = column.getByRole("button", { name: /^item\d+\.1 running/ });
+        await expect(running, story.join("\n")).toHaveCount(model.items.length);
+      }
     }
   });
 }

@@ -49,22 +49,43 @@ test("a learner who only types the course page sees what it promises", async ({ 
   await expect(tasks).toContainText(/(6\.2\.5-alpine\s+\S+\s+Running\s+Running[^]*){3}/);
 });
 
-test("the clock plays on to a line that waits, past the stops on the way", async ({ page }) => {
-  await open(page, "#playground@10");
-  await type(page, "docker service scale web-alb=5 && sleep 20");
-  await halted(page);
-  const stoppedAt = Number(await state(page).getAttribute("data-at"));
-
+/** Returns a list to which each moment that the page shows is added. */
+async function watchMoments(page: Page): Promise<number[]> {
   const moments: number[] = [];
   await page.exposeFunction("noteMoment", (at: string) => moments.push(Number(at)));
   await state(page).evaluate((element: HTMLElement) => {
     const { noteMoment } = globalThis as unknown as { noteMoment: (at?: string) => void };
     new MutationObserver(() => noteMoment(element.dataset["at"])).observe(element, { attributeFilter: ["data-at"] });
   });
+  return moments;
+}
+
+test("the clock plays on to a line that waits, past the stops on the way", async ({ page }) => {
+  await open(page, "#playground@10");
+  await type(page, "docker service scale web-alb=5 && sleep 20");
+  await halted(page);
+  const stoppedAt = Number(await state(page).getAttribute("data-at"));
+
+  const moments = await watchMoments(page);
   await expect(await enter(page, "docker service ls")).toContainText("5/5");
 
   expect(moments).toEqual(moments.toSorted((a, b) => a - b));
   expect(moments.filter((at) => stoppedAt < at && at < 30e9)).not.toHaveLength(0);
+});
+
+test("the clock of a lesson also plays on to a line that waits, and then stands", async ({ page }) => {
+  await open(page, "#lesson=first-service");
+  await type(page, "docker service create --name web --replicas 3 nginx");
+  await pause(page);
+  const stoppedAt = Number(await state(page).getAttribute("data-at"));
+
+  const moments = await watchMoments(page);
+  await expect(await enter(page, "docker service ls")).toContainText("3/3");
+  await halted(page);
+
+  expect(moments).toEqual(moments.toSorted((a, b) => a - b));
+  expect(moments.filter((at) => stoppedAt < at && at < 6e9)).not.toHaveLength(0);
+  expect(moments.at(-1)).toBeLessThan(15e9);
 });
 
 test("a followed log shows each line once, and events are followed", async ({ page }) => {
@@ -112,29 +133,61 @@ test("an unsaved file stays on its machine, and :wq saves it", async ({ page }) 
   await expect(fileTab(page, "index.html •")).toBeVisible();
 });
 
+/** Presses the main button, and then again and again without moving the pointer. */
+async function keepPressing(page: Page, count: number) {
+  await main(page).hover();
+  for (let pressed = 0; pressed < count; pressed += 1) {
+    await page.mouse.down();
+    await page.mouse.up();
+    await settled(page);
+  }
+}
+
+const large = (page: Page) => page.locator(".narrator .large");
+
 test("Go on does not become an offer under the pointer", async ({ page }) => {
   await open(page, "#playground@10");
   await type(page, "docker service scale web-alb=5");
   await pause(page);
   await seek(page, 10.1);
-  await expect(main(page)).toHaveText("Go on");
-  for (let count = 0; count < 8; count += 1) {
-    await main(page).click();
-    await settled(page);
-  }
+  await keepPressing(page, 8);
   await finish(page);
-  await expect(main(page)).toHaveText("Go on");
+  await expect(large(page)).toHaveText("Go on");
   await expect(log(page)).not.toContainText("drain");
+  await expect(main(page)).toHaveText(/^Drain/);
 
   await page.mouse.move(0, 0);
-  await expect(main(page)).toHaveText(/^Drain/);
+  await expect(large(page)).toHaveText(/^Drain/);
 
   // Nor does the next offer take the place of one that was clicked.
   await main(page).click();
   await finish(page);
-  await expect(main(page)).toHaveText("Go on");
-  await page.mouse.move(0, 0);
-  await expect(main(page)).not.toHaveText("Go on");
+  await expect(large(page)).toHaveText("Go on");
+  await main(page).click();
+  await expect(log(page)).toContainText("--availability active");
+});
+
+test("Go on neither runs a block nor leaves an experiment under the pointer", async ({ page }) => {
+  await open(page);
+  await keepPressing(page, 8);
+  await finish(page);
+  await expect(large(page)).toHaveText("Go on");
+  await expect(main(page)).toHaveText("Bring swarm-worker2 back");
+
+  await open(page, "?lang=en#what-if-two-managers-fail");
+  const title = await page.title();
+  await keepPressing(page, 20);
+  await expect(page).toHaveTitle(title);
+});
+
+test("a hint does not become the solution under the pointer", async ({ page }) => {
+  await open(page, "#lesson=first-service");
+  await expect(main(page)).toHaveText("Show a hint");
+  await main(page).dblclick();
+  await page.mouse.down();
+  await page.mouse.up();
+  await expect(page.locator(".lesson")).toContainText("starts a container on one machine only");
+  await expect(page.locator(".lesson")).not.toContainText("--replicas");
 });
 
 test("a worker that has left is not told to recover", async ({ page }) => {
