@@ -95,7 +95,7 @@
   /** Takes what is pasted, dropped or chosen. Your own content ends the first minute. */
   async function take(brought: Brought) {
     const isFirstPage = mode === "tour";
-    if (isFirstPage) opened.closePage();
+    if (isFirstPage) void opened.closePage();
 
     player.clock.typing += 1;
     try {

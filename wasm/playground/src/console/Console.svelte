@@ -232,7 +232,10 @@
   {#if input?.note}<p class="tip" role="status"><Prose text={input.note} /></p>{/if}
   {#if player.terminal.dropped.length > 0}
     <p class="dropped" role="status">
-      {t.dropped(player.terminal.dropped.length)} <span class="mono">{brief(player.terminal.dropped[0] ?? "")}</span>
+      {t.dropped(player.terminal.dropped.length)}
+      <span class="mono">
+        {brief(player.terminal.dropped[0] ?? "")}{player.terminal.dropped.length > 1 ? ", …" : ""}
+      </span>
       <button class="outlined" onclick={() => void player.type("undo")}>{t.undo}</button>
     </p>
   {/if}

@@ -92,9 +92,10 @@
     if (repair) return repair;
     if (reader && block) {
       const index = reader.next;
+      const edit = reader.editOf(index);
       return {
         label: block.label ?? t.narrator.runBlock(index + 1),
-        line: block.file ?? linesOf(block).join("; "),
+        line: edit ? edit.name || edit.text : (block.file ?? linesOf(block).join("; ")),
         act: () => (tour ? reader.run(index, block.node, linesOf(block)) : startBlock(index)),
       };
     }
@@ -108,7 +109,7 @@
   /** What the large button shows. Of a step that is over, only the label stays under the pointer. */
   let largeStep = $derived.by((): Step => {
     if (aim.heldLabel === null) return nextStep;
-    return { ...playOn, label: aim.heldLabel, isDisabled: aim.heldLabel !== playOn.label || player.isLesson };
+    return { ...playOn, label: aim.heldLabel, isDisabled: aim.heldLabel !== playOn.label || !hasMore };
   });
 
   async function takeNextStep() {

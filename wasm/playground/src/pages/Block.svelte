@@ -21,7 +21,7 @@
   let chosenMachine = $state<string | null>(null);
   /** The machine that the block runs on; empty for the container in which the console is. */
   let machine = $derived(chosenMachine ?? block.node ?? player.machine);
-  let edit = $derived(reader.edits.find((it) => it.block === index));
+  let edit = $derived(reader.editOf(index));
   let name = $derived(block.file === null ? null : (edit?.name ?? block.file));
   let content = $derived(block.extended_file ?? block.text);
   let isEditorAskedFor = $state(false);
@@ -44,10 +44,9 @@
 
   const write = (text: string) => reader.edit(index, { name: name ?? "", text });
 
-  /** Closing the editor brings the page's own text back. */
-  function toggleEditor() {
-    isEditorAskedFor = edited === null;
-    if (edit) reader.edit(index, null);
+  function discardEdit() {
+    isEditorAskedFor = false;
+    reader.edit(index, null);
   }
 
   function chooseMachine(choice: string) {
@@ -157,8 +156,9 @@
         {texts.guessed}
       </span>{/if}
     <span class="rest muted">
-      <button aria-pressed={edited !== null} onclick={toggleEditor}>
-        {edit ? texts.discardEdit : texts.edit}
+      {#if edit}<button onclick={discardEdit}>{texts.discardEdit}</button>{/if}
+      <button aria-pressed={edited !== null} disabled={!!edit} onclick={() => (isEditorAskedFor = !isEditorAskedFor)}>
+        {texts.edit}
       </button>
       {#if runs.length > 0}
         <button title={texts.rewindAbout} onclick={() => rewind()}>

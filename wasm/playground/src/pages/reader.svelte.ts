@@ -62,6 +62,8 @@ export interface Repair {
 /** The name of the page that is shown step by step, with only the panes that it needs. */
 export const TOUR = "first-minute";
 
+export const isTourSource = (source: Source) => "name" in source && source.name === TOUR;
+
 /** The commands of a block, with values for its placeholders. */
 export const linesOf = (block: PageBlock, values = block.values) =>
   block.commands.map((pieces) => pieces.map(({ text, placeholder }) => (placeholder && values[text]) || text).join(""));
@@ -96,7 +98,7 @@ export class Reader {
     readonly source: Source,
   ) {
     this.yaml = player.yaml;
-    this.isTour = "name" in source && source.name === TOUR;
+    this.isTour = isTourSource(source);
 
     const isInEffect = ({ start, end }: Run) => {
       const { log, places } = player.terminal;
@@ -152,6 +154,10 @@ export class Reader {
   get reading(): Reading {
     const { source, page, player, edits } = this;
     return { source, scenario: page.scenario, log: player.terminal.log, runs: this.#runs, edits };
+  }
+
+  editOf(block: number): BlockEdit | undefined {
+    return this.edits.find((edit) => edit.block === block);
   }
 
   /** Gives a block another text, or with null that of the page again. */

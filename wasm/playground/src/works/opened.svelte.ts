@@ -5,7 +5,7 @@
 import { isEmbedded, preferences } from "../frame/preferences.svelte";
 import type { Course } from "../lessons/course.svelte";
 import { isReading, openPage, unread } from "../pages/open";
-import { TOUR, type Reader, type Reading } from "../pages/reader.svelte";
+import { isTourSource, TOUR, type Reader, type Reading } from "../pages/reader.svelte";
 import type { Shared } from "./share";
 import type { Player } from "../simulation/player.svelte";
 import { address, first, load, NO_CLUSTER, OWN, PAGE, wanted } from "../examples/scenarios";
@@ -179,8 +179,9 @@ export class Opened {
   }
 
   /** Closes the page, and keeps its cluster. After the first minute, that is remembered. */
-  closePage() {
+  async closePage() {
     const reader = this.reader;
+    if (!reader?.isTour) await this.save();
     this.#reader = null;
 
     if (this.#workId !== null) this.#player.changes += 1;
@@ -427,6 +428,10 @@ export class Opened {
   }
 
   async #keep(entryAtStart: string | null) {
+    // A page that was closed stays in its work, with the edits of its blocks.
+    const page = this.#stored?.id === this.#workId ? this.#stored.page : undefined;
+    if (!this.reader && isReading(page) && !isTourSource(page.source)) this.#workId = null;
+
     this.#workId ??= Date.now();
     const id = this.#workId;
 

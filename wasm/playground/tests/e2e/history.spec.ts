@@ -176,6 +176,22 @@ test("the edit of a block is kept with the work and in a link, without the value
   await expect(block(1).locator("pre")).toHaveText("docker node ls");
 });
 
+test("the main button names an edited block as it is, and a closed page keeps that edit", async ({ page }) => {
+  await open(page);
+  await drop(page, { "day.md": "# A day\n\n```sh\ndocker node ls\n```\n" });
+  const block = page.getByRole("group", { name: "Block 1" });
+  await block.getByRole("button", { name: "Edit" }).click();
+  await block.getByRole("textbox", { name: "Edit" }).fill("docker service ls");
+  await expect(page.locator(".steps code")).toHaveText("docker service ls");
+
+  await page.getByRole("button", { name: "Close the page" }).click();
+  await type(page, "docker service create -d --name mine nginx");
+  await saved(page);
+  const works = await storedWorks(page);
+  expect(works.map(({ yaml }) => yaml.includes("mine"))).toEqual([true, false]);
+  expect(JSON.stringify(works[1]?.page)).toContain("docker service ls");
+});
+
 async function askWhatIf(page: Page, offer: string) {
   await open(page, "#playground@10");
   await pause(page);
