@@ -347,10 +347,14 @@ fn check_playground(shared: &Shared) -> anyhow::Result<String> {
     shared.page_bytes()?;
     // Some browser tests compare the page with the program.
     let program = shared.build.program("swarmlab")?;
-    playground::check(&[
-        (SEED_VARIABLE, &shared.seed),
-        ("SWARMLAB", &program.to_string_lossy()),
-    ])
+    let program = program.to_string_lossy();
+
+    let mut variables: Vec<(&str, &str)> = shared.extent.environment().into_iter().collect();
+    variables.extend([
+        (SEED_VARIABLE, shared.seed.as_str()),
+        ("SWARMLAB", &program),
+    ]);
+    playground::check(&variables)
 }
 
 fn check_generated(shared: &Shared) -> anyhow::Result<String> {

@@ -15,7 +15,7 @@ import { askProgram } from "./program";
 watch(test);
 
 const FIRST_SEED = Number(BigInt(process.env["PROPTEST_RNG_SEED"] ?? 1) % 2n ** 31n);
-const SEQUENCE_COUNT = Number(process.env["SEQUENCES"] ?? 2);
+const SEQUENCE_COUNT = Number(process.env["SEQUENCES"] ?? (process.env["SWARMLAB_SHORT_TESTS"] ? 1 : 4));
 const STEP_COUNT = 18;
 /** Things are done at multiples of this many seconds. A command that waits has returned before the next. */
 const GAP_SECONDS = 10;
