@@ -59,6 +59,8 @@ for (const [width, height] of [
 
     async function check(mode: string) {
       await expect(state(page)).toHaveAttribute("data-mode", mode);
+      // The next step does not take the place of a button that the pointer rests on.
+      await page.mouse.move(0, 0);
       await settled(page);
       if (mode === "page" || mode === "stack") await expect(page.locator(".reader, .review")).toBeVisible();
       // Above a page or a list of findings, the button moves up beside the sentence.

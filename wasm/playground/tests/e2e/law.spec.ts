@@ -240,8 +240,10 @@ for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCE_COUNT; seed += 1) {
       const deed = step < 2 ? "runBlock" : (weighted[roll(weighted.length)] as string);
       story.push(deed);
       await deeds[deed]?.();
-      await finish(page);
+      await settled(page);
+      // A click on Pause that comes just after the run has ended plays it again, so the end is sought afterwards.
       await pause(page);
+      await finish(page);
       await saved(page);
 
       const stored = (await storedWorks(page)).map(({ yaml }) => namesInFile(yaml));
