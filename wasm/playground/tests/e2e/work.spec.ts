@@ -81,7 +81,7 @@ test("removing a service offers to take it back", async ({ page }) => {
 test("the last worker that takes tasks is not offered for draining", async ({ page }) => {
   await open(page);
   await page.getByRole("button", { name: "Drain swarm-worker2" }).click();
-  await expect(page.getByText("Move off the button for the next step: Bring swarm-worker2 back")).toBeVisible();
+  await expect(page.locator(".narrator .small")).toHaveText("Bring swarm-worker2 back");
   await page.mouse.move(0, 0);
   await expect(page.getByRole("button", { name: "Bring swarm-worker2 back" })).toBeVisible();
   await type(page, "docker node update --availability drain swarm-worker1");
