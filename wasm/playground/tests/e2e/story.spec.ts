@@ -23,6 +23,8 @@ import {
 } from "./page";
 
 watch(test);
+// These are the longest tests, and would leave the other worker idle at the end.
+test.describe.configure({ mode: "parallel" });
 // As on a first visit, the clock waits at each stop. The window is that of a small laptop, with its scrollbars.
 test.use({
   viewport: { width: 1366, height: 657 },
