@@ -9,7 +9,20 @@ import { readFileSync } from "node:fs";
 import { dice } from "../dice";
 import { drop, finish } from "./bring";
 import { viewAt } from "./core";
-import { choose, idle, open, pause, saved, seek, settled, state, storedWorks, type, watch } from "./page";
+import {
+  choose,
+  idle,
+  open,
+  pause,
+  saved,
+  seek,
+  selectService,
+  settled,
+  state,
+  storedWorks,
+  type,
+  watch,
+} from "./page";
 import { askProgram } from "./program";
 
 watch(test);
@@ -129,9 +142,14 @@ for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCE_COUNT; seed += 1) {
         store(tab, looked(tab.model, second));
       },
       async clickPort(tab, second) {
-        await tab.page.locator(".services").getByRole("button", { name: /8081/ }).click();
+        const port = tab.page.locator(".services").getByRole("button", { name: /8081/ });
+        // A long list shows the ports only of the selected service.
+        const isFolded = (await port.count()) === 0;
+        if (isFolded) await selectService(tab.page, "web-alb");
+        await port.click();
         await expect(tab.page.getByRole("region", { name: "Browser" })).toContainText("Welcome");
         await tab.page.getByRole("region", { name: "Browser" }).getByRole("button").last().click();
+        if (isFolded) await selectService(tab.page, "web-alb");
         store(tab, looked(tab.model, second));
       },
       async undo(tab) {
