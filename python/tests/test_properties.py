@@ -23,7 +23,7 @@ from docker_swarmlab import (
 )
 from docker_swarmlab.strategies import Story, clusters, sequences, stories
 
-QUICK = settings(max_examples=40, deadline=None, derandomize=True, database=None)
+QUICK = settings(max_examples=40, deadline=None, database=None)
 TWO_WORKERS: Machines = {
     "managers": [Node("m", drained=True)],
     "workers": [Node("w", count=2, labels={"zone": "a"}, memory="4GiB", cpus=2)],
@@ -43,9 +43,8 @@ def breaks(story: Story) -> bool:
 
 
 def test_a_failure_shrinks_to_a_story_and_a_file() -> None:
-    story = find(
-        stories(clusters(2, 3), shop, 4), breaks, settings=settings(QUICK, max_examples=500)
-    )
+    same_search = settings(QUICK, max_examples=500, derandomize=True)
+    story = find(stories(clusters(2, 3), shop, 4), breaks, settings=same_search)
     assert len(story.operations) == 2
     assert "Node('w2', labels={'zone': 'b'}, memory='4GiB')" in repr(story)
     with pytest.raises(ViolationError, match=r"at first shop_web on w1") as error:

@@ -23,7 +23,7 @@ SEARCH = settings(
     stateful_step_count=3,
     report_multiple_bugs=False,
 )
-FEW = settings(SEARCH, max_examples=8)
+LAW = settings(SEARCH, max_examples=8, derandomize=False)
 # If `cache` takes the big node, `db` fits nowhere.
 TIE = """\
 cluster:
@@ -140,7 +140,7 @@ def test_a_failure_shows_its_cluster_and_the_services_that_took_the_room() -> No
     ],
 )
 def test_a_lab_with_a_seed_or_ties_gets_no_choices(make: Callable[[], Lab]) -> None:
-    @FEW
+    @LAW
     @given(choices(make()))
     def none(drawn: list[str]) -> None:
         assert drawn == []
@@ -151,7 +151,7 @@ def test_a_lab_with_a_seed_or_ties_gets_no_choices(make: Callable[[], Lab]) -> N
 def test_own_choices_stay_and_unmet_ones_do_no_harm() -> None:
     lab = Lab(TIE + "choices: [{choice: node-order, of: cache, order: [a-small]}]")
 
-    @FEW
+    @LAW
     @given(choices(lab))
     def holds(drawn: list[str]) -> None:
         assert lab.choose(*drawn).run().end.tasks("cache")[0].node == "a-small"
@@ -271,7 +271,7 @@ def test_the_machine_skips_operations_that_rules_have_made_impossible() -> None:
         def count(self) -> None:
             counts.append(sum(len(node.serving) for node in self.swarm.nodes()))
 
-    run_state_machine_as_test(Removing, settings=FEW)
+    run_state_machine_as_test(Removing, settings=LAW)
     assert set(counts) == {0}
     with pytest.raises(TypeError, match="needs a Lab"):
         LabMachine()

@@ -8,8 +8,12 @@ use anyhow::Context as _;
 use crate::test_build::{FEATURES, TestBuild};
 use crate::{install, process, system};
 
-/// Runs the stage. `extent` is the variable that shortens the tests.
-pub fn check(build: &TestBuild, extent: Option<(&str, &str)>) -> anyhow::Result<String> {
+/// Runs the stage. `extent` is the variable that shortens the tests, and `seed` that of the laws.
+pub fn check(
+    build: &TestBuild,
+    extent: Option<(&str, &str)>,
+    seed: &str,
+) -> anyhow::Result<String> {
     system::install(&[system::PYTHON])?;
     let venv = process::target_dir().join("python/venv");
     if !venv.join("bin/pip").exists() {
@@ -29,7 +33,9 @@ pub fn check(build: &TestBuild, extent: Option<(&str, &str)>) -> anyhow::Result<
     process::run(tool(&venv, "pip install --no-index --force-reinstall").arg(wheel))?;
     install::run_main_job(&venv.join("bin/swarmlab"))?;
 
-    let printed = process::run(tool(&venv, "pytest --quiet").envs(extent))?;
+    // The profile that Hypothesis chooses in CI would ignore the seed.
+    let pytest = "pytest --quiet --hypothesis-profile default --hypothesis-seed";
+    let printed = process::run(tool(&venv, pytest).arg(seed).envs(extent))?;
     let summary = printed.lines().rfind(|line| line.contains(" passed"));
     Ok(summary.unwrap_or_default().to_owned())
 }

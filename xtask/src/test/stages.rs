@@ -136,7 +136,7 @@ pub(super) const STAGES: &[Stage] = &[
         about: "the wheel builds, installs, and passes its lints and tests",
         after: &["page", "playground"],
         ignores: &[CORE_TESTS, PROGRAM_TESTS],
-        run: |shared| python::check(&shared.build, shared.extent.environment()),
+        run: |shared| python::check(&shared.build, shared.extent.environment(), &shared.seed),
     },
     Stage {
         name: "stacks",
