@@ -1,4 +1,4 @@
-//! Laws of the time that a check saves on its fixes: it has the same result without that.
+//! Laws of the time that a check saves: it has the same result without that.
 
 use std::cell::{Cell, RefCell};
 use std::convert::Infallible;
@@ -150,5 +150,29 @@ proptest! {
         prop_assert_eq!(opening_of(&quick), opening_of(&thorough));
         let [fixes, thorough_fixes] = [quick, thorough].map(|it| json!(it.verdict)["fixes"]["fixes"].take());
         prop_assert_eq!(fixes, thorough_fixes, "{}", text);
+    }
+
+    #[test]
+    fn a_run_has_the_same_record_if_its_player_has_gone_back_in_time(
+        services in vec(vec(0..WORKERS.len(), 1..4), 2..4),
+        is_imported: bool,
+    ) {
+        let text = cluster(&services, is_imported);
+        let (scenario, _) = ParsedScenario::parse(&text).expect("a valid scenario");
+        let search = Search::default().with_runs(100);
+        let batch = CaseBatch::prepare(&BatchInput::default(), &scenario, &search, "", Budget::RUN);
+        let batch = batch.expect("a valid scenario");
+        let record_of = |player: &mut CheckPlayer, number| {
+            let mut record = String::new();
+            batch.play(player, number, Some(&mut record)).expect("a valid run");
+            record
+        };
+
+        // The runs are numbered by the time of their failure.
+        let mut player = CheckPlayer::default();
+        for number in (0..batch.run_count()).rev() {
+            let of_new_player = record_of(&mut CheckPlayer::default(), number);
+            prop_assert_eq!(record_of(&mut player, number), of_new_player, "{}", text);
+        }
     }
 }

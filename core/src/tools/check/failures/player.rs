@@ -46,6 +46,8 @@ pub(crate) enum RunRecording {
 struct BranchPoint {
     before: SimTime,
     run: Box<Simulation>,
+    /// The run at its start, for going back. A copy of it costs far less than a new cluster.
+    start: Box<Simulation>,
     /// The result of [`Check::excused_requirements`], once a random run has needed it.
     excused: Option<Vec<usize>>,
 }
@@ -617,7 +619,7 @@ impl CheckPlayer {
         cached
     }
 
-    /// Advances the cached run without faults to just before `at`. Starts that run again if it is
+    /// Advances the cached run without faults to just before `at`. Goes back to its start if it is
     /// already past that time.
     fn branch_point(
         &mut self,
@@ -628,19 +630,20 @@ impl CheckPlayer {
     ) -> &mut BranchPoint {
         let key = (draw, seed);
         let (draw, _) = &key;
-        let mut point = match self.take_cached(check, &key) {
-            Some(cached) if cached.before <= at => cached,
-            cached => {
-                let recipe = RunRecipe::of_case(&Case::without_faults(seed), draw.clone());
-                BranchPoint {
-                    before: at,
-                    run: Box::new(check.start(&recipe, self.recording)),
-                    // These come from the end of the run, so they are the same at any time.
-                    excused: cached.and_then(|it| it.excused),
-                }
+        let mut point = self.take_cached(check, &key).unwrap_or_else(|| {
+            let recipe = RunRecipe::of_case(&Case::without_faults(seed), draw.clone());
+            let run = check.start(&recipe, self.recording);
+            BranchPoint {
+                before: SimTime::ZERO,
+                start: Box::new(run.fork()),
+                run: Box::new(run),
+                excused: None,
             }
-        };
+        });
 
+        if point.before > at {
+            *point.run = point.start.fork();
+        }
         point.run.run_up_to(at);
         point.before = at;
         self.baseline.entry(key).or_insert(point)
