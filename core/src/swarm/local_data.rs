@@ -4,7 +4,7 @@ use crate::manager::scheduler::explain::remedy::Remedy;
 use crate::manager::scheduler::filters::AnyChange;
 use crate::manager::scheduler::filters::constraint::ConstraintChange;
 use crate::state::constraint::Constraint;
-use crate::state::context::{Context, SharedPaths};
+use crate::state::context::{Context, SharedPaths, is_within};
 use crate::state::model::{Mount, MountType, Task, TaskSpec};
 
 /// Whether a mount is a local volume. One with a template in its name does not count: each node is
@@ -53,11 +53,8 @@ fn is_everywhere(path: &str) -> bool {
         /sbin /srv /tmp /usr/bin/docker /usr/lib /usr/share /var/lib/docker/containers \
         /var/lib/docker/volumes /var/log /var/run/docker/netns /var/run/docker.sock /var/tmp";
 
-    let path = format!("{}/", path.trim_end_matches('/'));
-    TREES.split(' ').any(|tree| path.starts_with(tree))
-        || PATHS
-            .split(' ')
-            .any(|common| format!("{common}/").starts_with(&path))
+    TREES.split(' ').any(|tree| is_within(path, tree))
+        || PATHS.split(' ').any(|common| is_within(common, path))
 }
 
 /// Whether tasks can write to the disk of their node. Advice does not move such tasks, even if the
