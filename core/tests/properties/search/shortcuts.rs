@@ -155,9 +155,10 @@ proptest! {
     #[test]
     fn a_run_has_the_same_record_if_its_player_has_gone_back_in_time(
         services in vec(vec(0..WORKERS.len(), 1..4), 2..4),
-        is_imported: bool,
+        updated_at_s in 5..30,
     ) {
-        let text = cluster(&services, is_imported);
+        let update = format!("- {{at: {updated_at_s}s, run: docker service update -d --force s0}}");
+        let text = cluster(&services, false) + &update;
         let (scenario, _) = ParsedScenario::parse(&text).expect("a valid scenario");
         let search = Search::default().with_runs(100);
         let batch = CaseBatch::prepare(&BatchInput::default(), &scenario, &search, "", Budget::RUN);
