@@ -15,6 +15,7 @@ RUN_COUNT = 30
 LAW = settings(
     max_examples=8,
     deadline=None,
+    derandomize=False,
     database=None,
     phases=[Phase.generate],
     suppress_health_check=[HealthCheck.function_scoped_fixture],

@@ -8,7 +8,7 @@ from hypothesis import given, settings
 from docker_swarmlab import Lab, Machines, NotFoundError, Property, Service, ViolationError
 from docker_swarmlab.strategies import PlacementCase, any_clusters, placements
 
-FEW = settings(max_examples=12, deadline=None, database=None)
+FEW = settings(max_examples=12, deadline=None, derandomize=False, database=None)
 MIXED_CLUSTER = """\
 cluster:
   managers: [{name: m, engine_labels: {disk: ssd}}]

@@ -32,7 +32,11 @@ pytestmark = pytest.mark.filterwarnings("error::UserWarning")
 GUIDE = Path(__file__).parents[2] / "docs/guides/placement-tests.md"
 IS_SHORT = "SWARMLAB_SHORT_TESTS" in os.environ
 FEW = settings(
-    deadline=None, database=None, max_examples=25, suppress_health_check=[HealthCheck.too_slow]
+    deadline=None,
+    derandomize=False,
+    database=None,
+    max_examples=25,
+    suppress_health_check=[HealthCheck.too_slow],
 )
 OWN = Lab.cluster(
     [Node("boss", paused=True)], [Node("w", count=2, labels={"disk": "ssd"}, memory="1000MiB")]

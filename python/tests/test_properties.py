@@ -23,7 +23,7 @@ from docker_swarmlab import (
 )
 from docker_swarmlab.strategies import Story, clusters, sequences, stories
 
-QUICK = settings(max_examples=40, deadline=None, database=None)
+QUICK = settings(max_examples=40, deadline=None, derandomize=False, database=None)
 TWO_WORKERS: Machines = {
     "managers": [Node("m", drained=True)],
     "workers": [Node("w", count=2, labels={"zone": "a"}, memory="4GiB", cpus=2)],

@@ -33,8 +33,8 @@ pub fn check(
     process::run(tool(&venv, "pip install --no-index --force-reinstall").arg(wheel))?;
     install::run_main_job(&venv.join("bin/swarmlab"))?;
 
-    // The profile that Hypothesis chooses in CI would ignore the seed.
-    let pytest = "pytest --quiet --hypothesis-profile default --hypothesis-seed";
+    // In CI, Hypothesis takes the seed only for tests with `derandomize=False`.
+    let pytest = "pytest --quiet --hypothesis-seed";
     let printed = process::run(tool(&venv, pytest).arg(seed).envs(extent))?;
     let summary = printed.lines().rfind(|line| line.contains(" passed"));
     Ok(summary.unwrap_or_default().to_owned())
