@@ -27,22 +27,26 @@ const FRAGILE: &str =
 const NETWORK_SCOPE: &str = "existing.networks.what.scope";
 
 /// A way to save a scenario.
-struct Saver {
+struct Saver<'a> {
     /// From the text of a file and an empty directory to the saved texts.
     save: fn(&str, &Path) -> Vec<String>,
     /// The keys to which it gives values of its own.
-    replaces: &'static [&'static str],
+    replaces: &'a [&'a str],
 }
 
 /// What a check writes into the scenario of a finding. That is one run, so it has no variants. Only
-/// an import has digests.
-const OF_A_FINDING: [&str; 6] = [
+/// an import has digests. A finding of a random run keeps the seed and the ties of that run if
+/// choices cannot repeat it, as when it depends on the task whose address a client remembers. Those
+/// two keys have to stay, with other values.
+const OF_A_FINDING: [&str; 8] = [
     "title",
     "description",
     "until",
     "expect",
     "variants",
     "digests",
+    "seed =",
+    "ties =",
 ];
 
 #[test]
@@ -112,15 +116,7 @@ fn the_search_for_sequences_loses_no_key() {
             saved
         },
         // Clients stay to the end of the story.
-        replaces: &[
-            "title",
-            "description",
-            "until",
-            "expect",
-            "variants",
-            "digests",
-            "traffic.until",
-        ],
+        replaces: &[&OF_A_FINDING[..], &["traffic.until"]].concat(),
     });
 }
 
