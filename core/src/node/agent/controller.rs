@@ -10,7 +10,7 @@ use super::{
     note_image_program, pull, script_of, timing, use_image, volume,
 };
 use crate::base::ids::{NodeId, ServiceId, TaskId, engine_id};
-use crate::base::time::{SECOND, SimTime};
+use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::state::context::{Context, GapKind};
 use crate::state::endpoints::EndpointTimes;
 use crate::state::engine::bugs::EngineBug;
@@ -335,6 +335,11 @@ impl Controller {
         }
 
         if task.status.state == TaskState::Running {
+            // A snapshot can catch a task of a restart loop running. If its process exits at once,
+            // that is after the start of the simulation, so that the agent reports it.
+            if let Some((ends_at, _)) = self.container.as_mut().and_then(|it| it.end.as_mut()) {
+                *ends_at = (*ends_at).max(context.now + MILLISECOND);
+            }
             if self.runs_image_program() {
                 note_image_program(context, &self.owner.service_name, &self.spec);
             }
