@@ -52,11 +52,14 @@ impl Simulation {
             && swarm.traffic.next_at().is_none()
             && self.history.world().expectations.next_at().is_none()
             && !swarm.has_others()
-            && !self.has_tolerated_violation()
-            && !self.has_dependent_containers();
+            && !self.has_tolerated_violation();
 
+        let supervisor = &self.history.world().supervisor;
         has_only_tasks_left
-            && RestartActivity::of(swarm).is_some_and(|activity| activity.proves_endless(swarm))
+            && RestartActivity::of(swarm).is_some_and(|mut activity| {
+                activity.proves_endless(swarm)
+                    && !supervisor.has_dependents(activity.has_mounts(swarm))
+            })
             // A loop that moves on to another node may make room for a pending task.
             && !context.store.tasks().any(|it| it.is_wanted() && it.node_id.is_none())
     }
@@ -130,7 +133,7 @@ impl RestartActivity {
     }
 
     /// Whether none of the loops can end, and their later rounds show nothing new.
-    fn proves_endless(mut self, swarm: &Swarm) -> bool {
+    fn proves_endless(&mut self, swarm: &Swarm) -> bool {
         let Some(outlook) = self.add_victims(swarm) else {
             return false;
         };
@@ -149,6 +152,13 @@ impl RestartActivity {
             has_memory_loop = true;
         }
         has_memory_loop || !self.is_mid_round
+    }
+
+    /// Whether one of the services has a mount.
+    fn has_mounts(&self, swarm: &Swarm) -> bool {
+        let store = &swarm.kernel.store;
+        let mut services = self.services.iter().filter_map(|&id| store.service(id));
+        services.any(|it| !it.spec.task.container.mounts.is_empty())
     }
 
     /// Whether each node that a restarting task of a service may get has failed to start it, while

@@ -183,7 +183,7 @@ impl Simulation {
 
     /// Whether a container can fail because another one has gone.
     pub(crate) fn has_dependent_containers(&self) -> bool {
-        self.history.world().supervisor.has_dependents()
+        self.history.world().supervisor.has_dependents(true)
     }
 
     /// All records up to the current moment.

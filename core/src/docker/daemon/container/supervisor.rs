@@ -82,10 +82,11 @@ impl Supervisor {
             || !swarm.kernel.container_news.tasks.is_empty()
     }
 
-    /// Whether a command or a health check depends on other containers, by the network or by shared
-    /// files.
-    pub(crate) fn has_dependents(&self) -> bool {
-        !(self.on_network.is_empty() && self.on_files.is_empty() && self.polled.is_empty())
+    /// Whether a command or a health check depends on other containers by the network. Shared files
+    /// count too if those containers have mounts, without which they cannot write any.
+    pub(crate) fn has_dependents(&self, have_mounts: bool) -> bool {
+        let has_file_readers = have_mounts && !self.on_files.is_empty();
+        has_file_readers || !self.on_network.is_empty() || !self.polled.is_empty()
     }
 
     /// Starts a process that nothing waits for.
