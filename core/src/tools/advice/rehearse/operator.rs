@@ -105,6 +105,16 @@ impl ConvergenceRule {
         }
     }
 
+    /// Returns this rule, which then also ignores the services that keep restarting now.
+    pub(crate) fn and_restart_loops_of(&self, simulation: &Simulation) -> Self {
+        let mut rule = self.clone();
+        if let Some(names) = Self::for_busy_cluster(simulation).restarting_services {
+            let ignored = rule.restarting_services.get_or_insert_default();
+            ignored.extend(names);
+        }
+        rule
+    }
+
     /// Returns whether a service is ignored because its tasks keep restarting.
     pub(crate) fn is_restarting_service(&self, service: &str) -> bool {
         self.restarting_services

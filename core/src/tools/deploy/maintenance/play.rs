@@ -166,6 +166,7 @@ impl Rehearsal {
             running: self.watch.clone(),
             reboot_ns: self.reboot_ns,
             convergence: &self.convergence,
+            waiting_rule: self.convergence.clone(),
             awaiting_quorum: Vec::new(),
             losses: Vec::new(),
             waited_before: rehearse::unplaced(self.simulation.swarm(), None),
@@ -194,7 +195,11 @@ struct MaintenanceRun<'r> {
     /// Docker's count of running tasks since the maintenance began.
     running: AvailabilityWatch,
     reboot_ns: u64,
+    /// The rule of the cluster before the maintenance, whose restart loops are no finding.
     convergence: &'r ConvergenceRule,
+    /// Also ignores the restart loops that the last turn has left. The script does not wait for them
+    /// either.
+    waiting_rule: ConvergenceRule,
     /// The tasks that waited for a node before the maintenance.
     waited_before: Vec<Unplaced>,
     /// The nodes after whose turns the swarm only waited for its quorum.
@@ -232,6 +237,8 @@ impl MaintenanceRun<'_> {
         if is_cut_short && self.simulation.only_awaits_quorum() {
             self.awaiting_quorum.push(name.to_owned());
         }
+
+        self.waiting_rule = self.convergence.and_restart_loops_of(&self.simulation);
 
         let mut losses = drained_tasks.losses(self.simulation.swarm());
         losses.retain(|it| !self.convergence.is_restarting_service(&it.service));
@@ -321,7 +328,7 @@ impl MaintenanceRun<'_> {
     /// Waits until the last change has had its effect and the new tasks have warmed up. Returns
     /// false on a timeout.
     fn settle(&mut self) -> bool {
-        self.convergence.settle(self, &|_| true)
+        self.waiting_rule.clone().settle(self, &|_| true)
     }
 
     fn observe_records(&mut self) {
