@@ -63,7 +63,9 @@ pub(crate) fn lose(simulation: &Simulation, nodes: &[&str]) -> NodeLossOutcome {
 
     // Let the scheduler replace the tasks of those nodes.
     let limit = RunLimit::until(fork.moment().time + REPLACE_NS);
-    fork.run_while(limit, |run| !run.is_settled());
+    fork.run_while(limit, |run| {
+        !run.is_settled() && !run.has_only_endless_loops()
+    });
     match fork.over_budget() {
         Some((_, why)) => NodeLossOutcome::Unknown(why),
         None => NodeLossOutcome::Replaced(Box::new(fork)),

@@ -6,6 +6,7 @@ use serde::Serialize;
 
 use super::{Deployment, Unplaced, belongs, unplaced};
 use crate::base::collections::StableSort as _;
+use crate::base::time::SECOND;
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::simulation::Simulation;
 use crate::state::model::{Availability, Node, NodeState, TaskState};
@@ -64,10 +65,15 @@ fn simulate_losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
     let (nodes, note_on_untried) = nodes_to_lose(&simulation.swarm().kernel.store);
     let mut unknown: Vec<String> = note_on_untried.into_iter().collect();
 
+    // The containers of an import get their first health probe within a second. Each loss would
+    // repeat all of these probes.
+    let mut simulation = simulation.fork();
+    simulation.run_until(simulation.moment().time + SECOND);
+
     let waiting_before = unplaced(simulation.swarm(), None);
     let mut losses = Vec::new();
     for node in nodes.into_iter().map(|node| node.hostname()) {
-        match lose(simulation, &[node]) {
+        match lose(&simulation, &[node]) {
             NodeLossOutcome::Replaced(fork) => {
                 let (cpu_left_nano, memory_left_bytes) =
                     free_cpu_and_memory(&fork.swarm().kernel.store);
