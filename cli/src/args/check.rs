@@ -80,7 +80,7 @@ pub(crate) struct Check {
     pub(crate) runs: Option<u32>,
     /// Number of random runs in all, on top of --runs. Default: 20 for each failure and operation,
     /// as far as --runs allows
-    #[arg(long, value_name = "N", help_heading = SEARCH)]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=100_000_000), help_heading = SEARCH)]
     pub(crate) random_runs: Option<u32>,
     /// Check only the scenario's own expectations
     #[arg(long, help_heading = SEARCH)]
