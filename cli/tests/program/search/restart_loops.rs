@@ -1,5 +1,7 @@
 //! Commands that play many runs stop endless restart loops early, and no others.
 
+use proptest::prelude::*;
+
 use crate::stack_files::projects::Project;
 
 const MISSING: &str = "{missing: true}";
@@ -32,6 +34,21 @@ fn an_experiment_stops_an_endless_loop_and_says_so() {
 
     let plain = project.words("run s.yaml");
     assert!(plain.contains("what happens after 36"), "{plain}");
+}
+
+#[test]
+fn a_health_check_that_reads_a_volume_does_not_prolong_a_loop_without_mounts() {
+    let stack = "volumes: {data: {}}
+services:
+  job: {image: alpine, command: sh -c 'exit 1'}
+  db:
+    image: postgres:16
+    environment: [POSTGRES_PASSWORD=k7Qw2zLp]
+    volumes: ['data:/var/lib/postgresql/data']
+    healthcheck: {test: pg_isready}";
+
+    let report = Project::of(&[("s.yml", stack)]).words("run s.yml --vary crash=worker1 --seeds 0");
+    assert!(report.contains(NOTE), "{report}");
 }
 
 #[test]
@@ -256,4 +273,80 @@ operations: {only: [bad-release web]}";
         busy.all(|it| it.contains(r#""has_endless_loop":true"#)),
         "{records}"
     );
+}
+
+/// Returns a cluster that has a running task of `job`, with this script, on the node `a`.
+fn imported_with(script: &str) -> Project {
+    let scenario = format!(
+        "cluster:
+  nodes: [{{name: m, role: manager, availability: drain}}, {{name: a}}, {{name: b}}, {{name: c}}]
+  services:
+  - Name: job
+    Mode: {{Replicated: {{Replicas: 1}}}}
+    TaskTemplate: {{ContainerSpec: {{Image: alpine, Args: [sh, -c, '{script}']}}}}
+  tasks: {{job: [a]}}"
+    );
+    Project::of(&[("s.yaml", &scenario)])
+}
+
+#[test]
+fn a_loop_goes_on_if_a_snapshot_has_caught_its_task_running() {
+    for script in ["exit 1", "true", "sleep 2; exit 1"] {
+        let report = imported_with(script).words("run s.yaml --until 1m");
+        assert!(report.contains("job.1 may start now"), "{report}");
+        assert!(!report.contains("container no longer runs"), "{report}");
+    }
+}
+
+#[test]
+fn a_maintenance_does_not_wait_at_later_nodes_for_a_loop_that_it_has_started() {
+    let project = imported_with("test -f /ready || exit 1; sleep infinity");
+
+    let report = project.json("maintain s.yaml --order a,b,c");
+    let turns = report["nodes"].as_array().expect("the nodes");
+    let minutes = turns
+        .iter()
+        .filter_map(|it| Some(it["duration_ns"].as_u64()? / 60_000_000_000));
+    assert_eq!(minutes.collect::<Vec<_>>(), [31, 1, 1], "{report}");
+    assert_eq!(report["verdict"]["passes"], false);
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        failure_persistence: None,
+        max_shrink_iters: 0,
+        ..ProptestConfig::with_cases(crate::law_case_count(8))
+    })]
+
+    #[test]
+    fn a_check_has_the_same_findings_if_it_plays_the_later_rounds_of_a_loop(
+        life_s in 0..4,
+        loop_delay_s in 3..9,
+        loop_flag in prop::sample::select(vec![
+            "--constraint node.hostname==worker1",
+            "--constraint node.hostname==worker2",
+            "--replicas 2",
+            "--mode global",
+        ]),
+        web_delay_s in prop::sample::select(vec![5, 100, 150]),
+        web_condition in prop::sample::select(vec!["any", "any", "none"]),
+    ) {
+        let scenario = format!(
+            "cluster: {{managers: [{{name: m, availability: drain}}], workers: 2}}
+steps:
+- run: docker service create -d --name job {loop_flag}
+    --restart-delay {loop_delay_s}s alpine sh -c 'sleep {life_s}; exit 1'
+- run: docker service create -d --name web --constraint node.hostname==worker2
+    --restart-delay {web_delay_s}s --restart-condition {web_condition} nginx\n"
+        );
+        // An expectation for the end always gets the later rounds. This one cannot fail.
+        let in_full = format!("{scenario}expect: [{{at: end, node: m, tasks: 0}}]");
+
+        let [findings, all_findings] = [&scenario, &in_full].map(|text| {
+            let line = "check s.yaml --kind power --kind kill --moments 1 --runs 20 --no-remedies";
+            Project::of(&[("s.yaml", text)]).findings(line)
+        });
+        prop_assert!(findings.contains("/web"), "{findings}");
+        prop_assert_eq!(findings, all_findings, "{}", scenario);
+    }
 }

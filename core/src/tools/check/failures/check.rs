@@ -743,7 +743,10 @@ impl Check {
         if let Some(restart_loops) = &self.restart_loops
             && !case.has(Kind::BadRelease)
         {
-            return restart_loops.end(run, RECOVERY_NS);
+            let mut requirements = self.requirements.iter();
+            let needs_later_rounds =
+                requirements.any(MonitoredRequirement::may_break_in_later_round);
+            return restart_loops.end(run, RECOVERY_NS, !needs_later_rounds);
         }
 
         // Stopped clients queue no events, so advance to the time at which their traffic would have

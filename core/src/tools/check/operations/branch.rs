@@ -6,9 +6,7 @@ use super::space::SearchSpace;
 use crate::base::collections::FlatSet;
 use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, SimTime};
-use crate::run::scenario::{
-    Action, Claim, FaultKind, NodeTerm, Operation, OperationKind, Step, When,
-};
+use crate::run::scenario::{Action, FaultKind, NodeTerm, Operation, OperationKind, Step, When};
 use crate::run::simulation::{RunLimit, Simulation};
 use crate::state::chance::{DrawPriority, Tape};
 use crate::state::facts::{digest, digest_all};
@@ -579,17 +577,6 @@ fn before_next_change(mut run: Simulation, at: SimTime) -> Option<SimTime> {
     (latest > at + GRID_NS && cluster_digest(&run) != before).then_some(latest)
 }
 
-/// Whether a later round of an endless restart loop may break an expectation that the first rounds
-/// meet, as by moving a task. The counts and the settings of a whole service only repeat. What is
-/// expected at the end must not be judged between two rounds.
-fn may_break_in_later_round(monitored: &MonitoredRequirement) -> bool {
-    let only_repeats = monitored.expectation.as_ref().is_some_and(|it| {
-        it.when != When::End
-            && matches!(it.claim.strict(), Claim::Service(claim) if claim.node.is_none())
-    });
-    monitored.requirement.is_expectation() && !only_repeats
-}
-
 impl SwarmOperator for BusyBranch<'_> {
     fn simulation(&self) -> &Simulation {
         &self.branch.run
@@ -614,7 +601,7 @@ impl SwarmOperator for BusyBranch<'_> {
 
     fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool {
         let mut requirements = self.space.requirements.iter();
-        if requirements.any(may_break_in_later_round) {
+        if requirements.any(MonitoredRequirement::may_break_in_later_round) {
             return self.run_until(limit, is_done);
         }
 

@@ -593,6 +593,17 @@ impl MonitoredRequirement {
         self.applies_at(run.moment().time) && self.claim().is_some_and(|claim| !run.holds(claim))
     }
 
+    /// Whether a later round of an endless restart loop may break an expectation that the first rounds
+    /// meet, as by moving a task. The counts and the settings of a whole service only repeat. What is
+    /// expected at the end must not be judged between two rounds.
+    pub(crate) fn may_break_in_later_round(&self) -> bool {
+        let only_repeats = self.expectation.as_ref().is_some_and(|it| {
+            it.when != When::End
+                && matches!(it.claim.strict(), Claim::Service(claim) if claim.node.is_none())
+        });
+        self.requirement.is_expectation() && !only_repeats
+    }
+
     /// Whether this is an expectation about the number of available tasks.
     pub(crate) fn counts_tasks(&self) -> bool {
         self.requirement.is_expectation()

@@ -6,8 +6,9 @@ use crate::base::collections::FlatSet;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::report::finding::SwarmFinding;
 use crate::run::scenario::ParsedScenario;
-use crate::run::simulation::{End, Simulation};
+use crate::run::simulation::{End, HaltReason, RunLimit, Simulation};
 use crate::state::message::listed;
+use crate::state::model::TaskState;
 use crate::tools::advice::rehearse::{ConvergenceRule, PATIENCE_NS, restarting_services};
 
 /// The interval at which a run is polled to see whether it can end.
@@ -80,10 +81,29 @@ impl RestartLoops {
 
     /// Ends a run once the services outside the restart loops have their tasks, but no sooner than
     /// `margin_ns` after everything that the scenario schedules. If they lack tasks for
-    /// [`PATIENCE_NS`], the run goes on to its usual end.
-    pub(crate) fn end(&self, run: &mut Simulation, margin_ns: u64) -> End {
-        let earliest = run.last_moment().max(self.rests_at) + margin_ns;
+    /// [`PATIENCE_NS`], the run goes on to its usual end. With `stops_endless_loops`, the margin ends
+    /// as soon as nothing but such loops is left, and they have gone on.
+    pub(crate) fn end(
+        &self,
+        run: &mut Simulation,
+        margin_ns: u64,
+        stops_endless_loops: bool,
+    ) -> End {
+        let rests_at = run.last_moment().max(self.rests_at);
+        let earliest = rests_at + margin_ns;
         let rule = ConvergenceRule::ignoring_services(self.services.clone());
+
+        if stops_endless_loops {
+            let halt = run.run_while(RunLimit::until(earliest), |run| {
+                let has_shown_all =
+                    run.has_only_endless_loops() && self.have_had_round(run, rests_at);
+                !has_shown_all
+            });
+            if halt == HaltReason::Condition {
+                run.finish();
+                return End::Overtime;
+            }
+        }
 
         for poll in 0..PATIENCE_NS / POLL_NS {
             run.run_until(earliest + poll * POLL_NS);
@@ -93,5 +113,19 @@ impl RestartLoops {
             }
         }
         run.run_to_end()
+    }
+
+    /// Whether each service has had a whole round since a moment. Before that, it may still be in an
+    /// outage that a failure has caused.
+    fn have_had_round(&self, run: &Simulation, since: SimTime) -> bool {
+        let store = &run.swarm().kernel.store;
+        let mut services = self
+            .services
+            .iter()
+            .filter_map(|it| store.service_by_name(it));
+        services.all(|service| {
+            let mut tasks = store.tasks_of_service(service.id);
+            tasks.any(|it| it.meta.created_at >= since && it.status.state > TaskState::Running)
+        })
     }
 }
