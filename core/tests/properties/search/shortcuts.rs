@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use serde_json::json;
+use serde_json::{Value, json};
 use swarmlab_core::internal::batch::{Batch, BatchInput};
 use swarmlab_core::internal::check::{
     CaseBatch, CheckPlayer, Extent, ReportRequest, Search, SearchReport, conclude,
@@ -111,18 +111,18 @@ fn cluster(services: &[Vec<usize>], is_imported: bool) -> String {
     }
 }
 
-proptest! {
-    #![proptest_config(cases(8))]
+/// The fixes of a check that stops at a failing fix, and of one that plays all its runs.
+struct FixesBothWays {
+    quick: Value,
+    thorough: Value,
+    has_skipped_runs: bool,
+}
 
-    #[test]
-    fn a_check_has_the_same_answer_and_fixes_if_it_plays_every_run_of_a_failing_fix(
-        services in vec(vec(0..WORKERS.len(), 1..4), 2..4),
-        is_imported: bool,
-    ) {
-        let text = cluster(&services, is_imported);
-        let (scenario, _) = ParsedScenario::parse(&text).expect("a valid scenario");
-        let search = Search::default().with_runs(150);
-        let batch = CaseBatch::prepare(&BatchInput::default(), &scenario, &search, "", Budget::RUN);
+impl FixesBothWays {
+    /// Also asserts that both checks have the same answer, which they show before their fixes.
+    fn of(text: &str, search: &Search) -> Self {
+        let (scenario, _) = ParsedScenario::parse(text).expect("a valid scenario");
+        let batch = CaseBatch::prepare(&BatchInput::default(), &scenario, search, "", Budget::RUN);
         let batch = batch.expect("a valid scenario");
         let mut player = CheckPlayer::default();
         let results: Vec<_> = (0..batch.run_count())
@@ -130,7 +130,9 @@ proptest! {
             .collect();
 
         let project = StackProject::default();
-        let review = project.review(&scenario, &RunOptions::default()).expect("a valid scenario");
+        let review = project
+            .review(&scenario, &RunOptions::default())
+            .expect("a valid scenario");
         let conclude_check = |plays_all| {
             let request = NotingRequest {
                 scenario: &scenario,
@@ -140,16 +142,45 @@ proptest! {
                 opening: RefCell::new(None),
             };
             let Ok(findings) = conclude(&batch, &results, &request);
-            assert_eq!(request.opening.take(), Some(opening_of(&findings)), "{text}");
+            assert_eq!(
+                request.opening.take(),
+                Some(opening_of(&findings)),
+                "{text}"
+            );
             (findings, request.has_skipped_runs.get())
         };
 
         let (quick, has_skipped_runs) = conclude_check(false);
         let (thorough, _) = conclude_check(true);
-        assert_premise!(has_skipped_runs);
-        prop_assert_eq!(opening_of(&quick), opening_of(&thorough));
-        let [fixes, thorough_fixes] = [quick, thorough].map(|it| json!(it.verdict)["fixes"]["fixes"].take());
-        prop_assert_eq!(fixes, thorough_fixes, "{}", text);
+        assert_eq!(opening_of(&quick), opening_of(&thorough), "{text}");
+        let [quick, thorough] =
+            [quick, thorough].map(|it| json!(it.verdict)["fixes"]["fixes"].take());
+        Self {
+            quick,
+            thorough,
+            has_skipped_runs,
+        }
+    }
+}
+
+proptest! {
+    #![proptest_config(cases(8))]
+
+    #[test]
+    fn a_check_has_the_same_answer_and_fixes_if_it_plays_every_run_of_a_failing_fix(
+        services in vec(vec(0..WORKERS.len(), 1..4), 2..4),
+        is_imported: bool,
+    ) {
+        let text = cluster(&services, is_imported);
+        let mut fixes = FixesBothWays::of(&text, &Search::default().with_runs(150));
+        assert_premise!(fixes.has_skipped_runs);
+
+        // The two ways can test a change beside different other changes, and so with different
+        // samples. One sample of so few runs may miss the placement in which the change fails.
+        if fixes.quick != fixes.thorough {
+            fixes = FixesBothWays::of(&text, &Search::default());
+        }
+        prop_assert_eq!(fixes.quick, fixes.thorough, "{}", text);
     }
 
     #[test]
