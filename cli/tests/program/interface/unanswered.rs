@@ -107,7 +107,8 @@ fn absurd_options_are_refused() {
         "cluster: {managers: 3, workers: 2}\nsteps: [{run: docker service create -d app}]";
     let said = [
         "check f --seeds 200000000",
-        "check f --seeds 100000000 --runs 100000000 --random-runs 3900000000",
+        "check f --random-runs 3900000000",
+        "check f --seeds 100000000 --runs 100000000 --random-runs 100000000",
         "check f --seeds 5000000 --runs 6000000",
         "check f --faults 3 --seeds 9000 --runs 100000000",
         "check f --depth 2 --seeds 90000000 --runs 90000000",
@@ -125,7 +126,8 @@ fn absurd_options_are_refused() {
     });
     expect![[r#"
         error: invalid value '200000000' for '--seeds <N>': 200000000 is not in 1..=100000000
-        f:1:1: error[E0008]: the search has 4000000000 runs, and the limit is 100000000: ask for fewer seeds or runs
+        error: invalid value '3900000000' for '--random-runs <N>': 3900000000 is not in 0..=100000000
+        f:1:1: error[E0008]: the search has 200000000 runs, and the limit is 100000000: ask for fewer seeds or runs
         f:1:1: error[E0008]: the search has 210000000 cases, and the limit is 20000000: ask for fewer seeds or runs; `--budget 10` allows ten times as much
         f:1:1: error[E0008]: the search has 100000000 cases, and the limit is 20000000: ask for fewer seeds or runs; `--budget 10` allows ten times as much
         f:1:1: error[E0008]: the search has 90000000 cases, and the limit is 20000000: ask for fewer seeds or runs; `--budget 10` allows ten times as much
