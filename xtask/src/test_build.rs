@@ -25,6 +25,9 @@ const EXCLUDED: [&str; 4] = [
 /// Turns on the features that the tests use, in a build of the program or the wheel alone.
 pub(crate) const FEATURES: &str = "--features=swarmlab/as-tested";
 
+/// The libraries in which the tests spend their time.
+const OPTIMISED_CRATES: [&str; 2] = ["swarmlab_core", "swarmlab_conformance"];
+
 /// Set where cargo calls this program in place of rustc.
 const AS_WRAPPER: &str = "SWARMLAB_XTASK_WRAPS_RUSTC";
 
@@ -116,22 +119,23 @@ pub fn wrap_rustc() -> Option<anyhow::Result<ExitCode>> {
 
 /// The flags to add to those of a call of rustc.
 fn optimisations(arguments: &[OsString]) -> Vec<&'static str> {
-    let is_core = arguments
+    let is_listed = arguments
         .windows(2)
-        .any(|pair| pair == ["--crate-name", "swarmlab_core"]);
-    if !is_core || arguments.iter().any(|it| it == "--test") {
+        .any(|pair| pair[0] == "--crate-name" && OPTIMISED_CRATES.iter().any(|it| pair[1] == *it));
+    if !is_listed || arguments.iter().any(|it| it == "--test") {
         return Vec::new();
     }
 
     // With a unit for each module, an edit recompiles little. With fewer units, rustc merges
-    // modules by size, and a small edit changes most. But a first build is faster with few units.
+    // modules by size, and a small edit changes most. A build that is made once has a
+    // single unit, because LLVM inlines only within a unit.
     let is_incremental = arguments
         .iter()
         .any(|it| it.to_string_lossy().starts_with("incremental="));
     let codegen_units = if is_incremental {
         "-Ccodegen-units=4096"
     } else {
-        "-Ccodegen-units=16"
+        "-Ccodegen-units=1"
     };
 
     vec![
@@ -168,16 +172,17 @@ mod tests {
     #[test]
     fn only_an_incremental_build_has_a_unit_for_each_module() {
         let once = flags_for("--crate-name swarmlab_core");
-        assert!(once.contains(&"-Ccodegen-units=16"));
+        assert!(once.contains(&"-Ccodegen-units=1"));
 
         let incremental = flags_for("--crate-name swarmlab_core -C incremental=target/debug");
         assert!(incremental.contains(&"-Ccodegen-units=4096"));
     }
 
     #[test]
-    fn only_the_library_of_the_core_is_optimised() {
+    fn only_the_core_and_the_comparison_are_optimised() {
         let is_optimised = |line: &str| !flags_for(line).is_empty();
         assert!(is_optimised("--crate-name swarmlab_core --crate-type lib"));
+        assert!(is_optimised("--crate-name swarmlab_conformance"));
         assert!(!is_optimised("--crate-name swarmlab_core --test"));
         assert!(!is_optimised(
             "--crate-name swarmlab --extern swarmlab_core"
