@@ -91,13 +91,17 @@ pub fn build_small(package: &wasm::Package) -> anyhow::Result<u64> {
     Ok(total_bytes)
 }
 
-/// Lints the page, and tests it in a browser. The page has to be built. `variables` give the laws
-/// their seed, and the browser tests the program.
-pub fn check(variables: &[(&str, &str)]) -> anyhow::Result<String> {
+/// Lints the page, and runs its unit tests. The page has to be built. `variables` give the laws
+/// their seed.
+pub fn check_sources(variables: &[(&str, &str)]) -> anyhow::Result<()> {
     npm(&["run", "lint"])?;
     npm(&["run", "check"])?;
     npm_with(&["run", "unit"], variables)?;
+    Ok(())
+}
 
+/// Tests the built page in a browser. `variables` give the laws their seed, and name the program.
+pub fn check_in_browser(variables: &[(&str, &str)]) -> anyhow::Result<String> {
     let browser = system::install_chromium()?;
     let browser = browser.to_string_lossy();
     let variables = [variables, &[("CHROMIUM", &browser)]].concat();

@@ -144,6 +144,13 @@ impl Shared {
         })
     }
 
+    /// The environment that gives the laws their seed and their number of cases.
+    fn law_variables(&self) -> Vec<(&str, &str)> {
+        let mut variables = vec![(SEED_VARIABLE, self.seed.as_str())];
+        variables.extend(self.extent.environment());
+        variables
+    }
+
     fn toolchain(&self) -> anyhow::Result<Toolchain> {
         get_or_try_init(&self.toolchain, Toolchain::set_up)
     }

@@ -93,7 +93,7 @@ mod tests {
         );
         assert_eq!(
             affected_by("wasm/playground/src/App.svelte"),
-            "setup tidy fmt build generate page playground python install dist"
+            "setup tidy fmt build generate page python page-tests playground install dist"
         );
     }
 

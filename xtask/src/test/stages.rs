@@ -2,13 +2,14 @@
 //! ones.
 //!
 //! The program embeds the page, so no stage compiles or runs it while the page is being built. The
-//! Rust tests need no page, and come before it. Browser tests take longer the less processor time
-//! they get, so few stages run beside them. `install` and `dist` replace the program in
-//! `target/debug`, so they come after the stages that run it.
+//! Rust tests need no page, and come before it. Browser tests keep two processors busy, and slow
+//! down beside other work, so the long stages that need only one run side by side before them.
+//! `install` and `dist` replace the program in `target/debug`, so they come after the stages that
+//! run it.
 
 use std::process::Command;
 
-use super::{Extent, SEED_VARIABLE, Shared};
+use super::{Extent, Shared};
 use crate::{clients, dist, install, playground, process, python, system, test_build, tidy, wasm};
 
 #[derive(Debug)]
@@ -111,11 +112,25 @@ pub(super) const STAGES: &[Stage] = &[
         run: build_page,
     },
     Stage {
-        name: "playground",
-        about: "the page passes its lints, and works in a browser",
+        name: "python",
+        about: "the wheel builds, installs, and passes its lints and tests",
         after: &["page"],
-        ignores: &[PYTHON, PROGRAM_TESTS, CORE_TESTS],
-        run: check_playground,
+        ignores: &[CORE_TESTS, PROGRAM_TESTS],
+        run: |shared| python::check(&shared.build, shared.extent.environment(), &shared.seed),
+    },
+    Stage {
+        name: "page-tests",
+        about: "the page passes its lints and its unit tests",
+        after: &["page"],
+        ignores: &[PYTHON, PROGRAM, CORE_TESTS],
+        run: check_page_sources,
+    },
+    Stage {
+        name: "clients",
+        about: "the docker client, docker-py, bollard and dockerode work against serve",
+        after: &["page", "laws"],
+        ignores: &[PAGE, PYTHON, CORE_TESTS, PROGRAM_TESTS],
+        run: |shared| clients::check(&shared.build, &shared.law_variables()),
     },
     Stage {
         name: "conformance",
@@ -123,20 +138,6 @@ pub(super) const STAGES: &[Stage] = &[
         after: &["page"],
         ignores: &[PAGE, PYTHON, PROGRAM, CORE_TESTS],
         run: compare_with_swarmkit,
-    },
-    Stage {
-        name: "clients",
-        about: "the docker client, docker-py, bollard and dockerode work against serve",
-        after: &["page", "playground"],
-        ignores: &[PAGE, PYTHON, CORE_TESTS, PROGRAM_TESTS],
-        run: check_clients,
-    },
-    Stage {
-        name: "python",
-        about: "the wheel builds, installs, and passes its lints and tests",
-        after: &["page", "playground"],
-        ignores: &[CORE_TESTS, PROGRAM_TESTS],
-        run: |shared| python::check(&shared.build, shared.extent.environment(), &shared.seed),
     },
     Stage {
         name: "stacks",
@@ -160,9 +161,16 @@ pub(super) const STAGES: &[Stage] = &[
         run: compare_fingerprints,
     },
     Stage {
+        name: "playground",
+        about: "the page works in a browser",
+        after: &["page", "laws", "page-tests", "conformance"],
+        ignores: &[PYTHON, PROGRAM_TESTS, CORE_TESTS],
+        run: check_playground,
+    },
+    Stage {
         name: "install",
         about: "installing from source gives a program that runs",
-        after: &["test", "laws", "clients", "stacks"],
+        after: &["test", "laws", "clients", "stacks", "playground"],
         ignores: &[PYTHON, CORE_TESTS, PROGRAM_TESTS],
         run: check_installs,
     },
@@ -268,15 +276,8 @@ fn laws(shared: &Shared) -> anyhow::Result<String> {
     Ok(passed(&run_tests(shared, cargo.args(["--test", LAWS]))?))
 }
 
-fn check_clients(shared: &Shared) -> anyhow::Result<String> {
-    let mut variables: Vec<(&str, &str)> = shared.extent.environment().into_iter().collect();
-    variables.push((SEED_VARIABLE, &shared.seed));
-    clients::check(&shared.build, &variables)
-}
-
 fn run_tests(shared: &Shared, cargo: &mut Command) -> anyhow::Result<String> {
-    cargo.env(SEED_VARIABLE, &shared.seed);
-    cargo.envs(shared.extent.environment());
+    cargo.envs(shared.law_variables());
     if shared.updates {
         cargo.envs([("UPDATE_EXPECT", "1"), ("TRYCMD", "overwrite")]);
     }
@@ -343,18 +344,21 @@ fn build_page(shared: &Shared) -> anyhow::Result<String> {
     Ok(format!("{kib} KiB before the first picture"))
 }
 
+fn check_page_sources(shared: &Shared) -> anyhow::Result<String> {
+    shared.page_bytes()?;
+    playground::check_sources(&shared.law_variables())?;
+    Ok(String::new())
+}
+
 fn check_playground(shared: &Shared) -> anyhow::Result<String> {
     shared.page_bytes()?;
     // Some browser tests compare the page with the program.
     let program = shared.build.program("swarmlab")?;
     let program = program.to_string_lossy();
 
-    let mut variables: Vec<(&str, &str)> = shared.extent.environment().into_iter().collect();
-    variables.extend([
-        (SEED_VARIABLE, shared.seed.as_str()),
-        ("SWARMLAB", &program),
-    ]);
-    playground::check(&variables)
+    let mut variables = shared.law_variables();
+    variables.push(("SWARMLAB", &program));
+    playground::check_in_browser(&variables)
 }
 
 fn check_generated(shared: &Shared) -> anyhow::Result<String> {
