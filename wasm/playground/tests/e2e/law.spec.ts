@@ -1,12 +1,10 @@
 /**
  * The law of keeping: after any sequence of typing, looking, seeking, undoing, reloading and a second tab, the stored
  * works have the lines and files that the user has not removed, and the page shows what the program makes of them.
- *
- * `PROPTEST_RNG_SEED` chooses other sequences, and `SEQUENCES` their number.
  */
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
-import { dice } from "../dice";
+import { dice, seeds } from "../dice";
 import { drop, finish } from "./bring";
 import { viewAt } from "./core";
 import {
@@ -27,8 +25,7 @@ import { askProgram } from "./program";
 
 watch(test);
 
-const FIRST_SEED = Number(BigInt(process.env["PROPTEST_RNG_SEED"] ?? 1) % 2n ** 31n);
-const SEQUENCE_COUNT = Number(process.env["SEQUENCES"] ?? (process.env["SWARMLAB_SHORT_TESTS"] ? 1 : 4));
+const SEQUENCE_COUNT = 4;
 const STEP_COUNT = 18;
 /** Things are done at multiples of this many seconds. A command that waits has returned before the next. */
 const GAP_SECONDS = 10;
@@ -101,7 +98,7 @@ async function expectAgreement({ page, model }: Tab, yaml: string) {
   await expect(canUndo).toHaveCount(model.undo.length > 0 ? 1 : 0);
 }
 
-for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCE_COUNT; seed += 1) {
+for (const seed of seeds(SEQUENCE_COUNT)) {
   test(`no line is lost, and the page shows the stored work (${seed})`, async ({ page, context }) => {
     const roll = dice(seed);
     const story: string[] = [];
@@ -208,7 +205,7 @@ function rewound({ items, undo }: Model, name: string): Model {
   return { items: items.slice(0, place), undo: [...undo, items], redo: [] };
 }
 
-for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCE_COUNT; seed += 1) {
+for (const seed of seeds(SEQUENCE_COUNT)) {
   test(`the blocks of a page, typed lines and rewinds have one history (${seed})`, async ({ page }) => {
     const roll = dice(seed);
     const story: string[] = [];
@@ -298,7 +295,7 @@ async function expectHandIn(page: Page, model: Model, story: string) {
   expect(isMarkedSolved, story).toBe(isSolved);
 }
 
-for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCE_COUNT; seed += 1) {
+for (const seed of seeds(SEQUENCE_COUNT)) {
   test(`a lesson keeps its lines, and is solved exactly if its hand-in is (${seed})`, async ({ page, context }) => {
     const roll = dice(seed);
     const story: string[] = [];
@@ -374,7 +371,7 @@ function inserted({ items, undo }: Model, second: number, name: string): Model {
   return { items: [...items, { second, name }].sort((a, b) => a.second - b.second), undo: [...undo, items], redo: [] };
 }
 
-for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCE_COUNT; seed += 1) {
+for (const seed of seeds(SEQUENCE_COUNT)) {
   test(`an experiment keeps its events, and every variant plays them (${seed})`, async ({ page }) => {
     const roll = dice(seed);
     const story: string[] = [];

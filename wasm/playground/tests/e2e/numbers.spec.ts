@@ -2,7 +2,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
 import { all, isWanted, shownTasks } from "../../src/simulation/tasks";
-import { dice } from "../dice";
+import { dice, seeds } from "../dice";
 import { viewAt } from "./core";
 import { finish } from "./bring";
 import { askWhy, idle, open, pause, seek, state, type, watch } from "./page";
@@ -69,10 +69,7 @@ test("the tasks of a removed service keep their names while they stop", async ({
 const NAMES = ["web-alb", "a", "b"];
 const NODES = ["swarm-manager", "swarm-worker1", "swarm-worker2"];
 
-/** `SEEDS=4,5,6 npx playwright test numbers` plays others. */
-const SEEDS = (process.env["SEEDS"] ?? "1,2,3").split(",").map(Number);
-
-for (const seed of SEEDS) {
+for (const seed of seeds(3)) {
   test(`random lines, clicks and moments (${seed})`, async ({ page }) => {
     const roll = dice(seed);
     const pick = <T>(from: T[]) => from[roll(from.length)] as T;

@@ -11,7 +11,7 @@ import {
 } from "../../src/picture/layout/plan";
 import type { NodeOutline, Outline, Plan } from "../../src/picture/layout/plan";
 import { entryPath, hopPath, wire } from "../../src/picture/layout/routes";
-import { dice } from "../dice";
+import { dice, seeds } from "../dice";
 
 /** The boxes that the frame gives a picture. */
 const BOXES = {
@@ -29,9 +29,7 @@ const TIGHT_BOXES = {
   "a variant on a phone": { width: 390, height: 254 },
 };
 
-const CLUSTER_COUNT = Number(process.env["CLUSTERS"] ?? 100);
-/** The variable is that of the laws of the core. Its numbers have 64 bits, and the dice take fewer. */
-const FIRST_SEED = Number(BigInt(process.env["PROPTEST_RNG_SEED"] ?? 1) % 2n ** 31n);
+const CLUSTER_COUNT = 100;
 const TOLERANCE = 0.01;
 
 function generate(seed: number): Outline {
@@ -188,7 +186,7 @@ function* breaches(outline: Outline, box: Size, plan: Plan): Generator<string, v
 test.each(Object.entries({ ...BOXES, ...TIGHT_BOXES }))("the law holds for %s", { timeout: 300_000 }, (name, box) => {
   const broken: string[] = [];
 
-  for (let seed = FIRST_SEED; seed < FIRST_SEED + CLUSTER_COUNT; seed += 1) {
+  for (const seed of seeds(CLUSTER_COUNT)) {
     const outline = generate(seed);
     const plan = layOut(outline, box);
     if (plan) broken.push(...[...breaches(outline, box, plan)].map((breach) => `seed ${seed}: ${breach}`));

@@ -1,7 +1,6 @@
 /**
  * The law of the narrator: after random actions at random moments, each number and name in its sentences agrees with the
- * cards. The cards come from the store, and the sentences from the log of causes. `SEEDS=4,5 npx vitest run narrator`
- * tries other actions.
+ * cards. The cards come from the store, and the sentences from the log of causes.
  */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
@@ -14,10 +13,9 @@ import { noteAt, sentences } from "../../src/narrator/sentences";
 import { nodeActions } from "../../src/build/node-actions";
 import { isLost } from "../../src/simulation/standing";
 import { all, isOver, isWanted, RUNNING, taskName } from "../../src/simulation/tasks";
-import { dice } from "../dice";
+import { dice, seeds } from "../dice";
 import "../e2e/core";
 
-const SEEDS = (process.env["SEEDS"] ?? "1,2,3,4,5,6,7,8,9,10").split(",").map(Number);
 const NAMES = ["playground", "node-lost", "quorum-lost", "bad-image", "global-service", "stack-deploy", "leader-lost"];
 
 const open = (name: string) =>
@@ -97,7 +95,8 @@ function agrees(message: Message, cards: Cards): boolean | undefined {
       return nodes(args.nodes, (one) => one.availability === "active");
     case "cause.marked_down":
     case "narration.timed_out":
-      return nodes(args.nodes, (one) => one.state === "down");
+      // A leader can commit an old entry that marks its own node down. Its agent registers in the same moment.
+      return nodes(args.nodes, (one) => one.state === "down" || one.id === quorum?.leader);
     case "narration.marked_ready":
       return nodes(args.nodes, (one) => one.state === "ready");
     case "narration.engine_started":
@@ -128,7 +127,7 @@ function agrees(message: Message, cards: Cards): boolean | undefined {
 /** The numbers and the names that contain one. */
 const figures = (text: string) => [...new Set(text.match(/[\w.-]*\d/g))].sort();
 
-test.each(SEEDS)("the sentences agree with the cards (%i)", { timeout: 600_000 }, (seed) => {
+test.each(seeds(10))("the sentences agree with the cards (%i)", { timeout: 600_000 }, (seed) => {
   const roll = dice(seed);
   const pick = <T>(from: T[]) => from[roll(from.length)] as T;
   const [wrong, checked] = [[] as string[], new Set<string>()];
@@ -185,6 +184,26 @@ test("the law refuses a sentence of another moment, and a countdown ends when it
   expect(sentences(after.situation)).toBe("web-alb has 2 of 4 tasks running, but Docker still reports 4.");
   const end = after.timers[0]?.until_ns ?? 0;
   expect([end - 1, end].map((now) => cardsAt(swarm, now).view.nodes[1]?.state)).toEqual(["ready", "down"]);
+});
+
+test("a leader that hung and lost power marks its own node down, which is ready again at once", () => {
+  const swarm = open("playground");
+  for (const line of ["goto 10s", "freeze swarm-manager", "tick 25s", "crash swarm-manager", "recover swarm-manager"])
+    swarm.typeLine(line);
+  swarm.standAtNs(60_000_000_000n);
+
+  const stop = stopsOf(swarm).find(({ headline }) => headline.text.includes("no heartbeat came from swarm-manager"));
+  const moment = stop?.at_ns ?? 0;
+  const states = swarm
+    .trace(0, 0xffff_ffff)
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line))
+    .filter(({ at_ns, object }) => at_ns === moment && object === "node")
+    .filter(({ value }) => value.Description.Hostname === "swarm-manager")
+    .map(({ value }) => value.Status.State);
+  expect(states).toEqual(["down", "ready"]);
+  expect(cardsAt(swarm, moment).view.nodes[0]?.state).toBe("ready");
 });
 
 test("a restart loop does not stop the clock for ever", () => {

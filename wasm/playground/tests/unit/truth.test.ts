@@ -1,6 +1,6 @@
 /**
  * The law of the picture: at random moments of all bundled scenarios, what a card says is what docker says at that
- * machine, and every action that is offered is accepted. `SEEDS=4,5,6 npx vitest run truth` tries other moments.
+ * machine, and every action that is offered is accepted.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
@@ -12,10 +12,9 @@ import { nodeState } from "../../src/messages";
 import { nodeActions } from "../../src/build/node-actions";
 import { isLost, tally } from "../../src/simulation/standing";
 import { all, RUNNING, type Task } from "../../src/simulation/tasks";
-import { dice } from "../dice";
+import { dice, seeds } from "../dice";
 import "../e2e/core";
 
-const SEEDS = (process.env["SEEDS"] ?? "1").split(",").map(Number);
 const FOLDER = new URL("../../../../scenarios/", import.meta.url);
 /** Later moments only take longer to reach. */
 const LAST_MS = 120_000;
@@ -94,7 +93,7 @@ function* violations(swarm: Console, roll: (sides: number) => number) {
 
 const names = readdirSync(FOLDER).filter((name) => name.endsWith(".yaml"));
 
-test.each(SEEDS)("the picture is true, and its actions are accepted (%i)", { timeout: 600_000 }, (seed) => {
+test.each(seeds(1))("the picture is true, and its actions are accepted (%i)", { timeout: 600_000 }, (seed) => {
   const roll = dice(seed);
   const found: string[] = [];
   for (const name of names) {
