@@ -105,7 +105,7 @@ fn build_libraries(work: &Path) -> anyhow::Result<()> {
 }
 
 /// Compares random stack files with the real docker client, if it is installed.
-pub fn compare_stack_files(build: &TestBuild) -> anyhow::Result<String> {
+pub fn compare_stack_files(build: &TestBuild, seed: &str) -> anyhow::Result<String> {
     let version = process::version(&mut process::program("docker"))?;
     let version = version.unwrap_or_else(|| "none".to_owned());
     if !version.contains(&format!(" {DOCKER_VERSION},")) {
@@ -115,7 +115,8 @@ pub fn compare_stack_files(build: &TestBuild) -> anyhow::Result<String> {
     }
 
     system::install(&[system::PYTHON])?;
-    process::run(command("python3", "-m stacks").arg(build.program("swarmlab")?))
+    let mut stacks = command("python3", "-m stacks --seed");
+    process::run(stacks.arg(seed).arg(build.program("swarmlab")?))
 }
 
 /// A program that runs in `xtask/clients/`.

@@ -144,7 +144,7 @@ pub(super) const STAGES: &[Stage] = &[
         about: "random stack files print what the real docker client prints",
         after: &["page", "laws"],
         ignores: &[MANUAL, PAGE, PYTHON, CORE_TESTS, PROGRAM_TESTS],
-        run: |shared| clients::compare_stack_files(&shared.build),
+        run: |shared| clients::compare_stack_files(&shared.build, &shared.seed),
     },
     Stage {
         name: "doctest",
