@@ -163,23 +163,28 @@ export async function seek(page: Page, seconds: number) {
   await expect(state(page)).toHaveAttribute("data-at", String(seconds * 1e9));
 }
 
-/** Everything that axe-core finds. */
-export async function violations(page: Page): Promise<string[]> {
+/** What axe-core finds with some of its rules, or by default with all. */
+export async function violations(page: Page, rules?: string[]): Promise<string[]> {
   if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(axe.source);
-  return page.evaluate(async () => {
+  return page.evaluate(async (runOnly) => {
     const found = await (globalThis as unknown as { axe: typeof axe }).axe.run(document, {
       resultTypes: ["violations"],
+      ...(runOnly && { runOnly }),
     });
     return found.violations.map((one) => `${one.id}: ${one.nodes.map((node) => node.html).join("; ")}`);
-  });
+  }, rules);
 }
+
+/** The rules of axe-core that depend on colours, which are all that a theme changes. */
+const COLOR_RULES = ["color-contrast", "link-in-text-block"];
 
 /** Expects axe-core to find nothing in either theme. Loading the page takes longer than both checks. */
 export async function expectAccessible(page: Page) {
-  for (const colorScheme of ["dark", "light"] as const) {
-    await page.emulateMedia({ colorScheme });
-    await expect.poll(() => violations(page), colorScheme).toEqual([]);
-  }
+  await page.emulateMedia({ colorScheme: "dark" });
+  await expect.poll(() => violations(page, COLOR_RULES), "dark").toEqual([]);
+
+  await page.emulateMedia({ colorScheme: "light" });
+  await expect.poll(() => violations(page), "light").toEqual([]);
 }
 
 export const happened = (page: Page) => page.locator(".happened");
