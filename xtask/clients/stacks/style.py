@@ -108,7 +108,9 @@ def with_typo(random: Random, text: str) -> str:
     lines = text.split("\n")
     at = random.randrange(len(lines))
     line = lines[at]
-    mistakes = [f" {line}", f"\t{line}", f"{line}\n{line}", f"{line}: x", f"{line}]", line[:-1]]
+    # Docker's older port of libyaml takes a bracket as a part of a tag, and the simulator's refuses it.
+    bracket = " ]" if line.endswith("!override") else "]"
+    mistakes = [f" {line}", f"\t{line}", f"{line}\n{line}", f"{line}: x", line + bracket, line[:-1]]
     lines[at] = random.choice([*mistakes, line.replace(": ", ":"), line.replace(": ", ": *")])
     return "\n".join(lines)
 

@@ -81,23 +81,25 @@ pub fn load_files(
 
     // Docker logs notices while it loads, so an error is printed after those so far.
     let mut notices = String::new();
-    let mut merged: Option<StackConfig> = None;
+    let mut configs = Vec::new();
     for (name, file) in names.iter().zip(&mut files) {
-        let loaded = check_same_version(merged.as_ref(), &file.root)
+        let config = check_same_version(configs.first(), &file.root)
             .and_then(|()| load_file(name, file, &context, &mut notices))
             .map_err(|error| error.in_file(name).with_notices(&notices))?;
+        configs.push(config);
+    }
 
-        match &mut merged {
-            None => merged = Some(loaded),
-            Some(base) => merge(base, loaded).map_err(|error| error.with_notices(&notices))?,
-        }
+    let mut configs = configs.into_iter();
+    let mut merged = configs.next().unwrap_or_default();
+    for config in configs {
+        merge(&mut merged, config).map_err(|error| error.with_notices(&notices))?;
     }
 
     let roots: Vec<&ComposeNode> = files.iter().map(|file| &file.root).collect();
     Ok(StackConfig {
         notices,
         warnings: warnings(&roots),
-        ..merged.unwrap_or_default()
+        ..merged
     })
 }
 

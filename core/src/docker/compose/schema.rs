@@ -39,8 +39,8 @@ pub(super) enum Schema {
     OneOf(&'static [&'static str]),
     /// A non-negative integer.
     Size,
-    /// A port, as a number or a string.
-    Port(Type),
+    /// A port, as a value of one of these types.
+    Port(&'static [Type]),
     /// A list.
     List(&'static Schema, Repeats),
     /// A mapping.
@@ -270,7 +270,7 @@ impl SchemaCheck {
             Schema::Duration => self.check_duration(node, span),
             Schema::OneOf(words) => self.check_one_of(node, span, words),
             Schema::Size => self.check_size(node, span),
-            Schema::Port(kind) => self.check_port(node, span, kind),
+            Schema::Port(types) => self.check_port(node, span, types),
             Schema::List(item, repeats) => self.check_list(node, span, item, repeats),
             Schema::Map(map) => self.check_map(node, span, map),
             Schema::Either(schemas) => self.check_either(node, span, schemas),
@@ -314,9 +314,9 @@ impl SchemaCheck {
         }
     }
 
-    fn check_port(&mut self, node: &ComposeNode, span: Span, kind: Type) {
-        if !kind.fits(&node.data) {
-            return self.report_wrong_type(node, span, &[kind]);
+    fn check_port(&mut self, node: &ComposeNode, span: Span, types: &[Type]) {
+        if !types.iter().any(|kind| kind.fits(&node.data)) {
+            return self.report_wrong_type(node, span, types);
         }
 
         // A float is refused later, when the file is normalised.
@@ -517,10 +517,9 @@ impl Schema {
         match self {
             Self::Any | Self::Unchecked(_) => true,
             Self::As(_, schema) => schema.takes(data),
-            Self::Is(types) => types.iter().any(|kind| kind.fits(data)),
+            Self::Is(types) | Self::Port(types) => types.iter().any(|kind| kind.fits(data)),
             Self::Duration | Self::OneOf(_) => Type::Text.fits(data),
             Self::Size => Type::Integer.fits(data),
-            Self::Port(kind) => kind.fits(data),
             Self::List(..) => Type::List.fits(data),
             Self::Map(map) => Type::Map.fits(data) || map.or.iter().any(|kind| kind.fits(data)),
             Self::Either(schemas) => schemas.iter().any(|schema| schema.takes(data)),

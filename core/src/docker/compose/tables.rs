@@ -188,7 +188,7 @@ pub(super) const SERVICE: Map = Map {
             "ports",
             As(
                 Form::Ports,
-                &List(&Either(&[Port(Type::Number), Port(Type::Text)]), Refused),
+                &List(&Port(&[Type::Text, Type::Number]), Refused),
             ),
         ),
         unsupported(0, "privileged", BOOL),
@@ -315,8 +315,8 @@ const SERVICE_NETWORK: Map = Map {
 };
 
 const PORT: Schema = Either(&[
-    Port(Type::Number),
-    Port(Type::Text),
+    Port(&[Type::Number]),
+    Port(&[Type::Text]),
     Schema::Map(&Map {
         keys: &[
             key(0, "mode", TEXT),
