@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from conftest import Program
-from hypothesis import find, given, settings
+from hypothesis import Phase, find, given, settings
 
 from docker_swarmlab import (
     Lab,
@@ -43,7 +43,8 @@ def breaks(story: Story) -> bool:
 
 
 def test_a_failure_shrinks_to_a_story_and_a_file() -> None:
-    same_search = settings(QUICK, max_examples=500, derandomize=True)
+    phases = [Phase.generate, Phase.shrink]
+    same_search = settings(QUICK, max_examples=500, derandomize=True, phases=phases)
     story = find(stories(clusters(2, 3), shop, 4), breaks, settings=same_search)
     assert len(story.operations) == 2
     assert "Node('w2', labels={'zone': 'b'}, memory='4GiB')" in repr(story)
