@@ -43,6 +43,7 @@ def breaks(story: Story) -> bool:
 
 
 def test_a_failure_shrinks_to_a_story_and_a_file() -> None:
+    # The phase `explain` takes minutes for a story, and its notes are not read here.
     phases = [Phase.generate, Phase.shrink]
     same_search = settings(QUICK, max_examples=500, derandomize=True, phases=phases)
     story = find(stories(clusters(2, 3), shop, 4), breaks, settings=same_search)
